@@ -27,7 +27,7 @@ using Json = nlohmann::ordered_json;
 Json wished_labels(const JobRequest& request) {
   auto labels = request.resources.labels;
   for (const auto* label :
-       {mounts_images_label, setup_label, writable_images_label, root_inside_label, entrypoint_label})
+       {mounts_images_label, setup_label, writable_images_label, root_inside_label, entrypoint_label, disk_size_label})
     std::erase(labels, label);  // not the user's wish
   return labels;
 }

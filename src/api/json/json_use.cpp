@@ -50,9 +50,15 @@ nlohmann::ordered_json use_summary_json(const UseSummary& summary) {
 nlohmann::ordered_json use_json(const RunUse& use) {
   auto samples = nlohmann::ordered_json::array();
   for (const auto& sample : use.samples) samples.push_back(use_sample_json(sample));
-  return {{"summary", use_summary_json(use.summary)},
-          {"latest", use.samples.empty() ? nlohmann::ordered_json() : use_sample_json(use.latest)},
-          {"samples", samples}};
+  nlohmann::ordered_json shown{{"summary", use_summary_json(use.summary)},
+                               {"latest", use.samples.empty() ? nlohmann::ordered_json() : use_sample_json(use.latest)},
+                               {"samples", samples}};
+  for (const auto& [name, mib] :
+       {std::pair("disk_bytes", use.disk_mib), std::pair("disk_limit_bytes", use.disk_limit_mib),
+        std::pair("memory_share_bytes", use.memory_share_mib)}) {
+    if (mib >= 0) shown[name] = measured_json(mib, bytes_per_mib);
+  }
+  return shown;
 }
 
 nlohmann::ordered_json card_json(const CardState& card) {

@@ -23,6 +23,7 @@ inline void add_launch_labels(const LaunchOptions& launch, const std::vector<std
   add(launch.setup && !launch.setup->empty(), setup_label);
   add(launch.reach || launch.ports, reach_label);
   add(launch.idle_s > 0u, idle_stop_label);
+  add(launch.disk_mib > 0u, disk_size_label);
   for (const auto& image : images) {
     add(launch.image_workdir || image.substr(0, image.rfind("@sha256:")).ends_with(".sif"), setup_label);
     add(launch.writes_image, writable_images_label);

@@ -27,9 +27,9 @@ void RunSupervisor::complete_memory(StartRun& command) const {
   taken.memory_mib = std::max(memory_share(node, taken), std::min(of_home, node.memory_mib));
 }
 
-void RunSupervisor::bound_guest(const StartRun& command, RunSpec& spec) const {
-  if (!is_bounded(command)) return;
-  guest_room_.bound(command, spec);
+Status RunSupervisor::bound_guest(const StartRun& command, RunSpec& spec) const {
+  if (!is_bounded(command)) return success();
+  if (auto bounded = guest_room_.bound(command, spec); !bounded) return bounded;
   spec.limits.disk_formatter = disk_formatter_;
   NodeResources taken;
   for (auto nodes = command.allocation.nodes.size(); nodes > 0; --nodes) taken += command.allocation.per_node;
@@ -37,6 +37,7 @@ void RunSupervisor::bound_guest(const StartRun& command, RunSpec& spec) const {
   const auto most =
       own_.processes_max > 0 ? own_.processes_max : process_share(taken, static_cast<std::uint64_t>(of_machine));
   spec.limits.processes_max = own_.limits ? static_cast<std::int64_t>(most) : 0;
+  return success();
 }
 
 }  // namespace hansa

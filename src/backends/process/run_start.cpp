@@ -91,7 +91,8 @@ void RunSupervisor::start_untouched(const StartRun& ordered) {
   cards_->describe(spec->cards, command.allocation);
   simulate_nodes(command.allocation, *spec);
   spec->scope = cgroups_.scope_of(spec->run);
-  bound_guest(command, *spec);
+  if (const auto bounded = bound_guest(command, *spec); !bounded)
+    return fail_start(command.run, reason_of(bounded.error()));
   spec->cgroups = cgroups_.plan(spec->run, command.allocation, spec->limits);
   shorten_tmp(*spec, false);
   const auto laid_out = layout_.lay_out(command, *payload, *spec);

@@ -79,7 +79,7 @@ class RunSupervisor final : public ShimBackend {
 
   // guest_bounds.cpp
   void complete_memory(StartRun& command) const;
-  void bound_guest(const StartRun& command, RunSpec& spec) const;
+  Status bound_guest(const StartRun& command, RunSpec& spec) const;
 
   // trial_run.cpp
   void try_job() override;

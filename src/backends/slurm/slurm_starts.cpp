@@ -180,7 +180,7 @@ Status SlurmSupervisor::prepare(StartRun command) {
   spec->may_be_preempted = preemption().is_on;
   spec->pulse_us = own_.pulse.count();
   spec->where = command.allocation.pool;
-  if (is_bounded(command)) guest_room_.bound(command, *spec);
+  if (auto bounded = is_bounded(command) ? guest_room_.bound(command, *spec) : success(); !bounded) return bounded;
   if (!spec->warns_script && !has_own_steps)
     spec->warn_signal = 0;  // Slurm signals the job's steps, on all of its nodes
   if (facts != settings_.pools.end() && command.allocation.per_node.accelerators > 0) {

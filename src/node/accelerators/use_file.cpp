@@ -76,6 +76,7 @@ std::string UseReport::to_text() const {
     out.add("id", card.id);
     out.add("product", card.product);
   }
+  out.add("session", as_words({use.disk_mib, use.disk_limit_mib, use.memory_share_mib}));
   out.add("latest", sample_text(use.latest));
   for (const auto& sample : use.samples) out.add("sample", sample_text(sample));
   return out.text();
@@ -99,6 +100,8 @@ UseReport UseReport::from_text(std::string text) {
     if (name == "sample" && use.samples.size() < RunUse::samples_max)
       use.samples.push_back(sample_in(value, cards.size()));
   }
+  Figures session(in->find("session"));
+  for (auto* figure : {&use.disk_mib, &use.disk_limit_mib, &use.memory_share_mib}) *figure = session.next();
   use.latest = sample_in(in->find("latest"), cards.size());
   for (std::size_t i = 0; i < cards.size(); ++i) cards[i].use = use.latest.cards[i];
   return report;

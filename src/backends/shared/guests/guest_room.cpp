@@ -42,7 +42,7 @@ DiskSpace GuestRoom::keep_ahead(const DiskSpace& space) const {
 }
 
 // Runs under a batch system (pulse_us > 0) may wait for long, so their limits don't reduce the space of new guests.
-void GuestRoom::bound(const StartRun& command, RunSpec& spec) const {
+Status GuestRoom::bound(const StartRun& command, RunSpec& spec) const {
   constexpr std::uint64_t loop_bytes_max = std::uint64_t{1} << 43;
   const auto& rules = settings_.disk;
   const auto layer = LayerRecord::read_beside(spec.work_folder);  // its files may be copied to the guest's disk
@@ -55,8 +55,14 @@ void GuestRoom::bound(const StartRun& command, RunSpec& spec) const {
       promised += run == command.run ? 0 : static_cast<std::uint64_t>(guest.bytes_max);
   }
   const auto room = free_bytes - std::min(free_bytes, rules.free_bytes_min + input_bytes);
-  const auto share = disk_share(share_of_site(command.allocation, settings_.pools), room, promised);
-  const auto named = rules.guest_bytes_max > 0 ? rules.guest_bytes_max : rules.run_bytes_max;
+  auto share = disk_share(share_of_site(command.allocation, settings_.pools), room, promised);
+  auto named = rules.guest_bytes_max > 0 ? rules.guest_bytes_max : rules.run_bytes_max;
+  if (const auto asked = std::uint64_t{spec.launch.disk_mib.value_or(0)} << 20; asked > 0) {
+    const auto most = named > 0 ? named : std::max(share.bytes_max, (room - std::min(room, promised)) / 2);
+    if (asked > most)
+      return refusal({ReasonCode::disk_not_available, {{"asked", size_text(asked)}, {"most", size_text(most)}}});
+    named = share.sure_bytes = asked;
+  }
   spec.disk_bytes_max = static_cast<std::int64_t>(named > 0 ? std::min(named, loop_bytes_max) : share.bytes_max);
   spec.limits = {.disk_share_bytes = static_cast<std::int64_t>(share.sure_bytes),
                  .disk_reserve_bytes = static_cast<std::int64_t>(rules.free_bytes_min),
@@ -65,6 +71,7 @@ void GuestRoom::bound(const StartRun& command, RunSpec& spec) const {
   const auto& asked = command.request->resources;
   if (asked.per_node.memory_mib == 0 && !asked.exclusive && !asked.whole_memory)
     spec.limits.memory_share_mib = static_cast<std::int64_t>(command.allocation.per_node.memory_mib);
+  return success();
 }
 
 void GuestRoom::watch(const RunKey& run, const RunSpec& spec) {

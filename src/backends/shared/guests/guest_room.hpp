@@ -26,8 +26,9 @@ class GuestRoom {
   // Finds the guests that an earlier daemon started. Both arguments must outlive this object.
   GuestRoom(const BackendSettings& settings, const RunFolders& folders);
 
-  // Sets the limits of disk space and processes, and notes the memory share. Any thread.
-  void bound(const StartRun& command, RunSpec& spec) const;
+  // Sets the limits of disk space and processes, and notes the memory share. Fails if the job asks for more disk space
+  // than it can get. Any thread.
+  Status bound(const StartRun& command, RunSpec& spec) const;
   // Starts to watch a guest. Call this once its folder is laid out. Any thread.
   void watch(const RunKey& run, const RunSpec& spec);
   void release(const RunKey& run);

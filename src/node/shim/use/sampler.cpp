@@ -13,6 +13,7 @@
 #include "src/node/accelerators/card_reader.hpp"
 #include "src/node/accelerators/use_file.hpp"
 #include "src/node/shim/exec/exec_server.hpp"
+#include "src/node/shim/use/disk_meter.hpp"
 #include "src/node/shim/use/use_recorder.hpp"
 
 namespace hansa {
@@ -132,6 +133,11 @@ class Sampler {
 
   void write_report() {
     report_.use = recorder_.use();
+    if (spec_.launch.idle_s && started_us_ != 0) {
+      disk_.read(report_.use);
+      if (const auto mib = spec_.limits.memory_share_mib; mib > 0)
+        report_.use.memory_share_mib = static_cast<std::int32_t>(mib);
+    }
     if (is_wanted()) write_file_at(control_, use_file, report_.to_text(), 0600);
   }
 
@@ -142,6 +148,7 @@ class Sampler {
   UseReport report_;
   CardReader reader_{vendor_of(spec_.cards.vendor), this_machine(), [this] { return is_wanted(); }};
   UseRecorder recorder_;
+  DiskMeter disk_{spec_};
   std::string told_faults_;
   std::int64_t started_us_ = 0, sampled_us_ = 0, next_us_ = 0;
   std::uint64_t ticks_ = process_facts(marks_.wrapper.pid).value_or(ProcessFacts{}).cpu_ticks;

@@ -140,6 +140,10 @@ TEST(Golden, RetriesAndWhatAnOriginNotesOfFailuresAreWrittenAsRecorded) {
   expect_golden(1, "JobRecord.retries", encode(job));
 }
 
+TEST(Golden, TheDiskAndMemoryOfASessionAreWrittenAsRecorded) {
+  expect_golden(3, "RunUse.session", encode(RunUse{.disk_mib = 1, .disk_limit_mib = 2, .memory_share_mib = 3}));
+}
+
 TEST(Golden, PaddingIsWrittenAsRecorded) {
   expect_golden(3, "Inquiry.padding", encode_frame(3, {Message{Inquiry{.number = 1, .padding = "..."}}}));
   expect_golden(3, "InquiryAnswer.padding", encode_frame(3, {Message{InquiryAnswer{.number = 1, .padding = "..."}}}));
