@@ -83,6 +83,7 @@ class Belongings:
                     body = {"name": "taken"} if path.endswith("update") else None
                     yield request(method, path.format(job=job, hash=self.hashes[1], port="web"), body)
             yield request("GET", f"/v1/jobs/{job}/stream") | {"websocket": True}
+            yield request("POST", f"/v1/jobs/{job}/ports/6006/ticket")
             yield request("POST", "/v1/jobs/actions", {"act": "cancel", "jobs": [job]})
             for query in ("", f"?name={self.name}"):
                 yield request("POST", "/v1/jobs/cancel" + query, {"jobs": [job]})
@@ -91,8 +92,10 @@ class Belongings:
                 yield request("POST", "/v1/jobs" + query, HELD | {"dependencies": [{"kind": "afterok", "job": job}]})
         for query in (f"name={self.name}", f"search={self.name[:9]}", f"number={self.array}&arrays=fold"):
             yield request("GET", f"/v1/jobs?history=all&{query}")
-        for target in (f"workspaces/{self.name}/files", f"workspaces/{self.name}/content?path=file"):
+        for target in (f"workspaces/{self.name}/files", f"workspaces/{self.name}/content?path=file", f"workspaces/{self.name}/archive"):
             yield request("GET", f"/v1/{target}")
+        for target in (f"workspaces/{self.name}/save", f"datasets/taken/folder?workspace={self.name}"):
+            yield request("POST", f"/v1/{target}")
         yield request("POST", "/v1/jobs", HELD | {"workspace_copy": self.name})
         for chunk in self.hashes:
             entry = {"path": "input", "size_bytes": len(self.marker) + 1, "chunks": [chunk]}
@@ -177,7 +180,7 @@ class Markers(unittest.TestCase):
             questions = [each for each in own.questions() if each["method"] == "GET"]
             told = {question["target"].partition("?")[0].rpartition("/")[2]
                     for question, (_, body) in zip(questions, user.call_all(questions)) if own.marker in body}
-            self.assertLessEqual({"jobs", "why", "logs", "source", "download", "content"}, told, user.name)
+            self.assertLessEqual({"jobs", "why", "logs", "source", "download", "content", "archive"}, told, user.name)
             [(_, file), (status, _)] = user.call_all([request("GET", f"/v1/workspaces/{own.name}/content?path=file"),
                                                       request("GET", f"/v1/jobs/{own.running}/stream") | {"websocket": True}])
             self.assertEqual((file.strip(), status), (own.marker, 101))
