@@ -25,11 +25,14 @@ export function startMachine(name: string, wishes: Wishes, terms: { limit_s: num
 
 export const stopMachine = (name: string) => change("POST", `machines/${name}/stop`);
 
-export const terminalAddress = (job: Job) => `terminal#${job.id}`;
+export const secondsUntil = (time: number) => Math.max(0, (time - Date.now()) / 1000);
+
+// A machine's terminal is found by its name, so that the address still works after a restart.
+export const terminalAddress = ({ id, request }: Job) => `terminal#${request.dev_machine ? `@${request.workspace}` : id}`;
 
 // The address of the machine's notebook if Jupyter is installed, and else that of its terminal.
 async function addressToOpen(job: Job): Promise<string> {
-  const look = 'PATH=$HOME/.local/bin:$PATH; command -v jupyter-lab || command -v jupyter-notebook';
+  const look = 'true >"$TMPDIR/jupyter-wanted"; PATH=$HOME/.local/bin:$PATH; command -v jupyter-lab || command -v jupyter-notebook';
   const [{ in_browser }, { code }] = await Promise.all([get<Reply<"list_ports">>(`jobs/${job.id}/ports`), runInJob(job.id, look)]);
   if (code !== 0) tell(t("machineWithoutJupyter"));
   if (code !== 0) return terminalAddress(job);

@@ -3,6 +3,7 @@
 #include "messages/limits.hpp"
 #include "messages/sessions.hpp"
 #include "messages/streams.hpp"
+#include "src/gateway/apps/waiting_page.hpp"
 #include "src/gateway/routing/routes_common.hpp"
 
 namespace hansa::gateway {
@@ -18,6 +19,7 @@ class AppSession final : public ProxySession {
     grant_ = server().apps().open_cookie(request.cookie()).value_or(AppGrant{});
     const auto caller = check_grant();
     if (!caller) return refuse(403, reason_of(caller.error()));
+    caller_ = *caller;
     if (!slot->charge_to(holder_of(*caller)))
       return refuse(503, {ReasonCode::too_many_at_once, {{"what", "connections"}}});
     server().options().streams->connect(*caller, *parse_job_name(grant_.job), grant_.port,
@@ -31,10 +33,9 @@ class AppSession final : public ProxySession {
   void refuse_response() override { refuse(502, ReasonCode::app_not_http); }
   bool is_still_allowed() override { return check_grant().ok(); }
 
-  void refuse(unsigned status, const Reason& why, const char* headers = "") {
+  void refuse(unsigned status, const Reason& why) {
     answer({.status = status,
             .content_type = plain_text,
-            .headers = headers,
             .body = hansa::to_text(why) + "\n\n" + hansa::to_text(why, Language::zh) + "\n"});
   }
 
@@ -64,11 +65,23 @@ class AppSession final : public ProxySession {
     const auto why = reason_of(stream.error());
     const bool is_starting =
         why.code == ReasonCode::stream_port_closed || why.code == ReasonCode::stream_wrapper_unable;
-    is_starting ? refuse(503, ReasonCode::app_starting, "Refresh: 2\r\n") : refuse(503, why);
+    is_starting ? ask_for_machines() : refuse(503, why);
+  }
+
+  void ask_for_machines() {
+    server().routes().run(
+        find_route("GET", "/v1/machines"), {.caller = caller_}, {},
+        [told = on_loop(&AppSession::show_waiting_page)](HttpResponse machines) { told(std::move(machines.body)); });
+  }
+
+  void show_waiting_page(Result<std::string>& machines) {
+    const auto now = std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds(1);
+    answer(waiting_page(grant_.job, *machines, WallTime{now}));
   }
 
   const std::string label_ = server().apps().label_in(request.field("host"));
   AppGrant grant_;
+  Caller caller_;
 };
 
 }  // namespace

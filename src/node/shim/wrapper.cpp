@@ -231,7 +231,7 @@ void run_job(int control_folder, RunSpec& spec, const std::string& refused, Fd& 
   }
   LimitWatch limits(spec, disk);
   use.job_started(started_us);
-  IdleWatch idle(control_folder, spec, disk, files.output.get());
+  IdleWatch idle(control_folder, spec, disk, kills, files.output.get());
   guard.watch(launch.pid, started_us, socket, streams, limits, idle, use, misses, status);
   kill_group(launch.pid);
   read_exit(launch.pid, status);

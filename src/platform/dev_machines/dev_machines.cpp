@@ -52,6 +52,7 @@ ordered_json DevMachines::Machine::to_json() const {
   shown["time_s"] = record.time_s;
   shown["stops_at"] = gateway::time_json(job && is_started() ? stop_of(record, *job) : WallTime{});
   shown["job"] = job ? gateway::job_json(*job) : ordered_json();
+  if (job && has_run_out_of_time(record, *job)) shown["ran_out_of_time"] = true;
   if (!unsaved_job.empty()) shown["unsaved_job"] = unsaved_job;
   if (const auto& newest = workspace.versions.back(); workspace.is_restored)
     shown["restored"] = {{"added", gateway::time_json(newest.added)}, {"files", newest.files}};

@@ -17,11 +17,12 @@ using Options = std::map<std::string, std::string>;
 
 constexpr const char* machine_script =
 #include "run_machine.inc"
+#include "src/api/job_options/formats.hpp"
     ;
 constexpr std::uint64_t usual_time_s = 7'200;
 constexpr std::size_t value_bytes_max = 1'024;
-constexpr std::string_view known_options[] = {"gpu",  "gpus", "gpu-memory", "cpus",  "mem",    "image",
-                                              "time", "idle", "account",    "sites", "region", "prefer"};
+constexpr std::string_view known_options[] = {"gpu",  "gpus",    "gpu-memory", "cpus",   "mem",    "image", "time",
+                                              "idle", "account", "sites",      "region", "prefer", "disk",  "setup"};
 
 Reason read_options(const json& value, StartRequest& request) {
   if (!value.is_object()) return ReasonCode::must_be_object;
@@ -52,18 +53,30 @@ void forget_former_card(const Options& given, Options& remembered) {
   if (remembered["gpus"] == "0" || remembered["gpus"].contains(':')) remembered.erase("gpus");
 }
 
+// The machine's own program runs the setup line, so that a mistake in that line does not end the machine.
+Status apply_option(const std::string& name, const std::string& value, client::SubmitForm& form) {
+  if (name == "setup") return success();
+  if (name != "disk") return client::apply_submit_option(name, value, form);
+  const auto bytes = client::parse_memory(value);
+  if (!bytes) return usage_error(concerning("--disk", bytes.error()));
+  form.passed_through.disk_mib =
+      static_cast<std::uint32_t>(std::min<std::uint64_t>((*bytes + (1U << 20U) - 1) >> 20U, UINT32_MAX));
+  return success();
+}
+
 Result<client::SubmitForm> form_of(const std::string& name, const Settings& settings) {
   client::SubmitForm form;
   form.name = name;
   form.time_s = usual_time_s;
   form.passed_through.idle_s = usual_idle_s;
   form.passed_through.ports = "lab";
+  form.passed_through.prefers_root = true;
   std::vector<std::pair<std::string, std::string>> words{{"workspace", name}};
   if (settings.options.contains("gpu")) words.emplace_back("gpus", "1");
   words.insert(words.end(), settings.options.begin(), settings.options.end());
   for (const auto& dataset : settings.datasets) words.emplace_back("dataset", dataset + ":require");
   for (const auto& [option, value] : words) {
-    if (auto applied = client::apply_submit_option(option, value, form); !applied) return applied.error();
+    if (auto applied = apply_option(option, value, form); !applied) return applied.error();
   }
   return form;
 }
@@ -103,7 +116,9 @@ Result<std::string> job_of(const std::string& name, const Settings& settings, co
   if (!shape) return shape.error();
   // An image's own values override these. Debian's pip needs PIP_BREAK_SYSTEM_PACKAGES to install into the home.
   const char* const variables[] = {"LANG=C.UTF-8", "PIP_BREAK_SYSTEM_PACKAGES=1", "PYTHONUNBUFFERED=1", nullptr};
-  auto job = client::job_json({.script = machine_script, .environment = variables}, *form, *shape);
+  client::Work work{.script = machine_script, .environment = variables};
+  if (settings.options.contains("setup")) work.arguments = {settings.options.at("setup")};
+  auto job = client::job_json(work, *form, *shape);
   job["passed_through"]["chdir"] = workspace_path;
   if (!max_run_cost.empty()) job["max_run_cost"] = max_run_cost;
   return gateway::to_text(job);

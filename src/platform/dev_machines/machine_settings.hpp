@@ -14,7 +14,7 @@
 namespace hansa::dev_machines {
 
 struct Settings {
-  std::map<std::string, std::string> options;  // options of `hansa submit`, by name
+  std::map<std::string, std::string> options;  // options of `hansa machine create`, by name
   std::vector<std::string> datasets;
 
   nlohmann::ordered_json to_json() const;

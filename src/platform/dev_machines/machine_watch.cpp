@@ -41,6 +41,12 @@ WallTime stop_of(const MachineRecord& machine, const JobView& job) {
                              : WallTime{};
 }
 
+bool has_run_out_of_time(const MachineRecord& machine, const JobView& job) {
+  if (!job.outcome || !job.started.known()) return false;
+  return job.state == "TIMEOUT" ||
+         (job.state == "CANCELLED" && job.outcome->ended.unix_ms >= stop_of(machine, job).unix_ms - (2 * stop_lead_ms));
+}
+
 class MachineWatch::Timers final : public AdapterState {
  public:
   explicit Timers(const MachineWatch& watch) : watch_(watch) {

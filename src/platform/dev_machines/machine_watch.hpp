@@ -24,6 +24,8 @@ struct Surroundings {
 bool is_job_of(const Workspace& machine, const JobView& job);
 // Returns the time at which the machine is to stop. That time is unknown until the machine's job has started.
 WallTime stop_of(const MachineRecord& machine, const JobView& job);
+// Whether the job has ended because the time that its user chose was over.
+bool has_run_out_of_time(const MachineRecord& machine, const JobView& job);
 
 class MachineWatch {
  public:

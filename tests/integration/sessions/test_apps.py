@@ -92,7 +92,9 @@ class Apps(PlatformSite):
         self.assertGreaterEqual(self.boss.ask(f"/v1/jobs/{self.job}/ports/{own}/ticket", {}).status, 400)
         Tab(self.ben, self.other_job)
         if foreign != own:
-            self.assertGreaterEqual(Tab(self.ben, self.job, foreign, listens=False).ask("/").status, 500)
+            waiting = Tab(self.ben, self.job, foreign, listens=False).ask("/")
+            self.assertEqual(waiting.status, 503)
+            self.assertIn(f"<h1>{self.job}</h1>", waiting.body.decode())
         for wrong in ("0", "65536", "06006"):
             self.assertEqual(refusal(self.ben.ask(f"/v1/jobs/{self.job}/ports/{wrong}/ticket", {})), (404, "app_port_unknown"))
 

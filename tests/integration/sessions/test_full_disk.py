@@ -16,7 +16,7 @@ class FullDisk(MachineSites):
     def fill_and_make_room(self, company, site, warning):
         """What the download printed."""
         ana = self.customer(company)
-        job = self.started(ana, "create", "dev", "--sites", site, "--gpu", "nvidia-a100" if site == "taihu" else "none")
+        job = self.started(ana, "create", "dev", "--image", "none", "--sites", site, "--gpu", "nvidia-a100" if site == "taihu" else "none")
         said = self.inside(ana, job, "head -c 100M /dev/zero 2>&1 >model.bin; true")
         wait_until(lambda: warning in ana.hansa("logs", job).stdout, "the log has the warning")
         self.inside(ana, job, "sleep 7; rm model.bin; echo kept >note")  # a batch job gets five seconds

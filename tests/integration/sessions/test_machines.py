@@ -75,7 +75,8 @@ class Machines(MachineSites):
             time_s = 4200 - int(left_s) + 30
             ana.json("/v1/machines/dev/time", {"time_s": time_s})
             self.assertRegex(terminal.stdout.read(), "(?s)this machine stops in .*延长时间")
-        self.assertEqual(self.when(ana, "stopped")["job"]["state"], "CANCELLED")
+        stopped = self.when(ana, "stopped")
+        self.assertEqual((stopped["job"]["state"], stopped["ran_out_of_time"]), ("CANCELLED", True))
         self.assertLess(self.cost_of(ana, job), Decimal("6.8") * (time_s + 60) / 3600)
         wait_until(lambda: f"The session {job} reaches the end of its time" in self.mails.read_text(), "the warning is mailed")
 

@@ -1,6 +1,7 @@
 // A new company starts a machine, writes a training, stops, goes on at another owner, and runs it as a job.
 import assert from "node:assert/strict";
-import { api, arrive, confirm, examine, fill, follow, inspect, navigate } from "../support/browser.mjs";
+import { readFileSync } from "node:fs";
+import { api, arrive, confirm, downloaded, examine, fill, follow, inspect, navigate } from "../support/browser.mjs";
 import { page, press, run, sees, world } from "../support/browser.mjs";
 
 const say = (english, chinese) => (world.language === "zh" ? chinese : english);
@@ -92,7 +93,10 @@ await run({
     assert.doesNotMatch(await page.content(), /python:3.12/);
     await sees(/1\.60.*19\.20/, ".checkout");
     await noteShownAmount();
+    await sees(say("apt-get install works", "可以使用 apt-get install"));
     await picture("form");
+    await page.getByText(say("More", "更多选项"), { exact: true }).click();
+    await fill(say("Disk space", "磁盘空间"), "300M");
     await inspect(`machine-new-${world.language}`);
     await press(say("Start", "启动"));
     await isShown(say("Running", "运行中"));
@@ -118,6 +122,44 @@ await run({
     await picture("balance");
     await navigate(say("Development machines", "开发机"));
   },
+  async "a training goes on while its terminal is reloaded or closed"() {
+    await openTab(() => follow(say("Terminal", "终端")));
+    await tab.getByRole("link", { name: "2" }).click();
+    await type("ln -s $HANSA_DATASET_PARTS mine; echo epoch-$((0 + 1)); until [ -e go-on ]; do sleep 1; done; echo epoch-$((1 + 1))", "epoch-1");
+    await tab.reload();
+    await terminalShows("epoch-1");
+    await tab.getByRole("link", { name: "1" }).click();
+    await type("touch go-on; echo touched-$((1 + 1))", "touched-2");
+    await tab.getByRole("link", { name: "2" }).click();
+    await terminalShows("epoch-2");
+    await tab.screenshot({ path: `${world.build}/screenshots/machine-terminal-${world.language}.png` });
+    await type("head -c 1G /dev/zero >model.bin; echo written-$?", /written-1[^]*disk is full/);
+    await type("rm model.bin; echo removed-$?", "removed-0");
+    await tab.close();
+  },
+  async "its own screen shows its limits and events, and takes, gives, shares and deletes files"() {
+    await follow("dev");
+    await sees(say("The disk has room again", "磁盘已恢复可用空间"));
+    await sees(say(/Price an hour[^]*0\.80[^]*Memory[^]*Disk/, /每小时费用[^]*0\.80[^]*内存[^]*磁盘/), ".machine");
+    await page.locator("input[webkitdirectory]").setInputFiles(world.parts);
+    await page.getByRole("row").getByRole("link", { name: "parts" }).waitFor();
+    await inspect(`machine-screen-${world.language}`);
+    await page.getByRole("row").getByRole("link", { name: "parts" }).click();
+    assert.match(readFileSync(await downloaded(say("Download this folder", "下载此文件夹")), "latin1"), /^line-1\.csv\0[^]*scrap/);
+    await confirm(say("Share as a data set", "共享为数据集"), { [say("Name", "名称")]: "shared" });
+    await sees(say("The data set shared is ready", "数据集 shared 已就绪"));
+    await confirm(say("Delete", "删除"));
+    await page.getByRole("button", { name: "line-1.csv", exact: true }).waitFor({ state: "detached" });
+    await navigate(say("Development machines", "开发机"));
+  },
+  async "a port on which nothing listens shows the machine's name and time"() {
+    await press(say("Show a port", "访问端口"));
+    await page.getByRole("spinbutton").fill("9");
+    await openTab(() => page.keyboard.press("Enter"));
+    await tab.getByText(/has 1\d\d minutes left/).waitFor();
+    await tab.screenshot({ path: `${world.build}/screenshots/machine-waiting-${world.language}.png` });
+    await tab.close();
+  },
   async "it gets more time, is stopped, and shows its files"() {
     await confirm(say("More time", "延长时间"));
     await sees(say(/Time left3 hr/, /剩余时间3小时/), ".machine");
@@ -142,6 +184,7 @@ await run({
     await press(say("Start", "启动"));
     await isShown(say("Running", "运行中"));
     await openTab(() => follow(say("Terminal", "终端")));
+    await type("grep -c good mine/line-1.csv", "200");
     await type("python3 train.py; rm model.json; echo $HANSA_SITE 训练$((6 * 7))", /trained on 600 rows.*taihu 训\s*练\s*42/);
   },
   async "the terminal follows its window, takes a long paste, shows the end of a flood, and opens again after its end"() {
@@ -188,7 +231,8 @@ await run({
     await fill(say("Time to add", "延长多久"), "1380m"); // the same time, which only draws the dialog again
     shownAmounts.push(170);
     await page.getByRole("dialog").getByRole("button", { name: say("More time", "延长时间") }).click();
-    await page.getByRole("link", { name: before }).waitFor({ state: "detached" });
+    await page.getByRole("dialog").waitFor({ state: "detached" });
+    assert.notEqual((await machine()).job.id, before);
     await page.unroute(/test_only/);
     await isShown(say("Running", "运行中"));
     assert.equal(Math.ceil((await machine()).time_s / 3600), 25); // what was left of two hours, and 23 more

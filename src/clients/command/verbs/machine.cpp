@@ -12,6 +12,7 @@
 #include "src/clients/command/text/restored_workspace.hpp"
 #include "src/clients/command/text/table.hpp"
 #include "src/clients/command/text/times.hpp"
+#include "src/clients/command/verbs/machine_defaults.hpp"
 #include "src/clients/command/verbs/verbs.hpp"
 
 namespace hansa::client {
@@ -112,7 +113,7 @@ Outcome show_changed(const Context& context, const Args& args, const Result<nloh
 }
 
 // The value "none" removes a setting that the development machine remembers.
-nlohmann::ordered_json start_request_of(const Args& args) {
+nlohmann::ordered_json start_request_of(Context& context, const Args& args) {
   nlohmann::ordered_json request{{"options", nlohmann::ordered_json::object()}, {"restart", args.has("restart")}};
   if (args.has("dataset")) request["datasets"] = nlohmann::ordered_json::array();
   for (const auto& [name, value] : args.given) {
@@ -121,11 +122,18 @@ nlohmann::ordered_json start_request_of(const Args& args) {
     if (name == "dataset" && value != "none") request["datasets"].push_back(value);
   }
   if (args.last("gpu") == "none") request["options"]["gpus"] = "0";
+  if (args.words[0] == "create") {
+    const auto known = [&](const char* target) {
+      const auto answer = read_json(context.daemon, target);
+      return answer ? *answer : nlohmann::json::object();
+    };
+    add_machine_defaults(request["options"], known("/v1/sites"), known("/v1/images"));
+  }
   return request;
 }
 
 Outcome quote_machine(Context& context, const Args& args) {
-  const auto answer = post_to_machine(context, args, "start?test_only=1", start_request_of(args));
+  const auto answer = post_to_machine(context, args, "start?test_only=1", start_request_of(context, args));
   if (!answer) return answer.error();
   if (args.has("json")) return print(answer->dump() + "\n"), 0;
   auto shown = print_costs(object_of(*answer, "for_time").dump(), 1, context.coloured);
@@ -161,9 +169,10 @@ Outcome start_machine(Context& context, const Args& args) {
   if (before && creates)
     return refusal(tr("you have a machine {} already: hansa machine start starts it", args.words[1]));
   if (args.has("test-only")) return quote_machine(context, args);
-  const auto quotes = post_to_machine(context, args, "start?test_only=1", start_request_of(args));
+  const auto request = start_request_of(context, args);
+  const auto quotes = post_to_machine(context, args, "start?test_only=1", request);
   if (!quotes) return quotes.error();
-  const auto machine = post_to_machine(context, args, "start", held_to(*quotes, start_request_of(args)));
+  const auto machine = post_to_machine(context, args, "start", held_to(*quotes, request));
   if (machine && !args.has("json")) {
     const auto job = object_of(*machine, "job");
     remark(tr("the machine stops {} after its start, and can be extended to {}. Enter it with hansa shell {}",

@@ -1,4 +1,5 @@
 // The files of one data set or machine, folder by folder.
+import type { ComponentChildren } from "preact";
 import { useAnswer } from "../api";
 import { shownPath, storedFile } from "../file_reading";
 import { Pending, Table } from "../parts";
@@ -11,8 +12,15 @@ import type { Schemas } from "../types";
 type Listing = Schemas["DatasetFiles"];
 const listedMax = 200;
 
-// A machine's files are those of its workspace.
-function Files({ id, screen }: { id: string; screen: "datasets" | "machines" }) {
+interface Props {
+  id: string;
+  screen: "datasets" | "machines"; // a machine's files are those of its workspace
+  children: ComponentChildren; // the buttons for the open folder
+  actionsOn?: (path: string) => ComponentChildren;
+  note?: string;
+}
+
+export function Files({ id, screen, children, actionsOn, note }: Props) {
   const route = `${screen === "datasets" ? screen : "workspaces"}/${encodeURIComponent(id)}`;
   const { query } = place();
   const [folder, offset] = [query.get("folder") ?? "", Number(query.get("offset"))];
@@ -36,17 +44,20 @@ function Files({ id, screen }: { id: string; screen: "datasets" | "machines" }) 
     <section key={answer.key}>
       <div class="heading">
         <p class="row">
-          <a href={`#/${screen}`}>{t(screen)}</a>
+          {screen === "datasets" ? <a href="#/datasets">{t(screen)}</a> : <strong>{t("machineFiles")}</strong>}
           {[id, ...names].map((name, i) => [" / ", <a href={address(names.slice(0, i).join("/"))}>{shownPath(name)}</a>])}
         </p>
-        {screen === "datasets" && (
-          <a class="button primary" href={`#/new?dataset=${id}`}>
-            {t("useInJob")}
-          </a>
-        )}
+        <div class="row">{children}</div>
       </div>
       <Pictures files={files.filter((entry) => entry.kind === "file").map(fileOf)} />
-      <Table heads={["file", "size"]} rows={files} cells={cells} whole />
+      <Table
+        heads={actionsOn ? ["file", "size", "rowActions"] : ["file", "size"]}
+        rows={files}
+        id={(entry) => entry.path}
+        cells={(entry) => [...cells(entry), ...(actionsOn ? [actionsOn(entry.path)] : [])]}
+        whole
+      />
+      {note && <small>{note}</small>}
       <div class="row">
         {offset > 0 && <a href={address(folder, Math.max(0, offset - listedMax))}>{t("previous")}</a>}
         {more && <a href={address(folder, offset + listedMax)}>{t("next")}</a>}
@@ -55,5 +66,12 @@ function Files({ id, screen }: { id: string; screen: "datasets" | "machines" }) 
   );
 }
 
-export const DatasetFiles = ({ id }: { id: string }) => <Files id={id} screen="datasets" />;
-export const MachineFiles = ({ id }: { id: string }) => <Files id={id} screen="machines" />;
+export function DatasetFiles({ id }: { id: string }) {
+  return (
+    <Files id={id} screen="datasets">
+      <a class="button primary" href={`#/new?dataset=${id}`}>
+        {t("useInJob")}
+      </a>
+    </Files>
+  );
+}

@@ -5,7 +5,7 @@ import type { IconName } from "../parts/icon";
 import { siteName, type Text } from "../text";
 import type { Me } from "../types";
 import { BalanceScreen, MyBalance } from "./balance";
-import { DatasetFiles, MachineFiles } from "./dataset_files";
+import { DatasetFiles } from "./dataset_files";
 import { Datasets } from "./datasets";
 import { Images } from "./images";
 import { JobScreen } from "./job";
@@ -16,7 +16,7 @@ import { Services } from "./services";
 import { Money } from "./money";
 import { MyOrganisation, Registration } from "./my_organisation";
 import { NewJob } from "./new_job";
-import { onDemand } from "./on_demand";
+import { fetched, onDemand } from "./on_demand";
 import { Overview } from "./overview";
 import { Apply } from "./passwords";
 import { Planning } from "./planning";
@@ -43,6 +43,8 @@ export interface Screen {
   Detail?: FunctionComponent<{ id: string }>; // at #/PATH/ID
   nameOf?: (id: string) => string; // the heading of the Detail view
 }
+
+const MachineScreen = fetched(async () => (await import("./machine")).MachineScreen);
 
 const company: Role[] = ["member", "administrator"];
 const locals: Role[] = ["operator", "user", "reader"];
@@ -81,7 +83,7 @@ const work: Screen[] = [
     nameOf: String,
   },
   { path: "new", title: "newJob", icon: "plus", roles: submitters, View: NewJob },
-  { path: "machines", title: "machines", icon: "screen", roles: submitters, View: Machines, Detail: MachineFiles, nameOf: String },
+  { path: "machines", title: "machines", icon: "screen", roles: submitters, View: Machines, Detail: MachineScreen, nameOf: String },
   { path: "machine", title: "machineNew", roles: submitters, View: MachineForm },
   { path: "services", title: "services", icon: "network", roles: submitters, View: Services },
   { path: "datasets", title: "datasets", icon: "folder", roles: submitters, View: Datasets, Detail: DatasetFiles, nameOf: String },

@@ -98,7 +98,7 @@ function Summary({ job, queue_code, queue_values }: Why) {
               </a>
             )}
             {job.state === "PENDING" && <ChangeTimeLimit job={job} />}
-            <a class="button" href={ownScreenOf(job) ? `#/${ownScreenOf(job)}` : `#/new?again=${job.id}`}>
+            <a class="button" href={ownScreenOf(job) ? `#/${ownScreenOf(job)}${job.request.dev_machine ? `/${job.request.workspace}` : ""}` : `#/new?again=${job.id}`}>
               {t(ownScreenOf(job) ?? "again")}
             </a>
             {!job.outcome && <Notify />}

@@ -8,8 +8,8 @@ import { type Machine, quoteMachine, readMachines, startMachine, type Wishes } f
 import { Field, Panel, Pending } from "../parts";
 import { Bids } from "../parts/bids";
 import { option, valuesOf, withOptions, withValues } from "../script";
-import { place } from "../state";
-import { span, t } from "../text";
+import { place, state } from "../state";
+import { siteName, span, t } from "../text";
 import { asTime, plain } from "../typed";
 import type { SavedImages } from "./images";
 import { CardChoice, DatasetChoice, ImageChoice, imagesThatSuit } from "./job_choices";
@@ -17,8 +17,9 @@ import { fieldsNamed, type JobField, JobFields } from "./job_fields";
 import { MachinePrice, useMachinePrice } from "./machine_price";
 import { restoredText } from "./workspaces";
 
-const ownOptions = ["gpu", "gpus", "gpu-memory", "cpus", "mem", "image", "time", "idle", "sites", "account"];
+const ownOptions = ["gpu", "gpus", "gpu-memory", "cpus", "mem", "disk", "image", "time", "idle", "sites", "account"];
 const timeField: JobField = { option: "time", label: "machineStopAfter", read: asTime };
+const diskField: JobField = { option: "disk", label: "machineDiskSize", read: plain };
 const idleField: JobField = {
   option: "idle",
   label: "machineIdle",
@@ -30,9 +31,9 @@ const idleField: JobField = {
   ],
 };
 
-function wishesOf(script: string): Wishes {
+function wishesOf(script: string, setup: string): Wishes {
   const options = Object.fromEntries(ownOptions.map((name) => [name, option(script, name)]));
-  return { options, datasets: valuesOf(script, "dataset") };
+  return { options: { ...options, setup: setup.trim() }, datasets: valuesOf(script, "dataset") };
 }
 
 // A listed image is made for some cards, so another card may need another one.
@@ -45,7 +46,7 @@ function withSuitableImage(script: string, images: SavedImages, needsOne = false
 
 // A new machine has two cores and no card, since that is the cheapest way to look around.
 function firstScript(images: SavedImages, machine?: Machine): string {
-  if (machine) return withValues(withOptions("", { time: "2h", ...machine.options }), "dataset", machine.datasets);
+  if (machine) return withValues(withOptions("", { time: "2h", ...machine.options, setup: "" }), "dataset", machine.datasets);
   const cards = cardsOnOffer();
   const card = cards.find((each) => !each.model) ?? cards[0];
   const size = card && optionsFor(card, card.model ? "1" : String(Math.min(2, card.perNode)));
@@ -69,14 +70,22 @@ function FormerFiles({ machine }: { machine: Machine }) {
   );
 }
 
+function SystemPackages({ hasImage, site }: { hasImage: boolean; site?: string }) {
+  if (!hasImage) return <small>{t("machinePackagesNeedImage")}</small>;
+  const labels = state.sites.get(site ?? "")?.labels;
+  if (!labels || labels.includes("hansa:system-packages")) return <small>{t("machinePackagesWork")}</small>;
+  return <p class="band warning">{t("machinePackagesRefused", siteName(site!))}</p>;
+}
+
 function Form({ machines, images, machine }: { machines: Machine[]; images: SavedImages; machine?: Machine }) {
   const [script, keepScript] = useState(() => firstScript(images, machine));
   const [typedName, setName] = useState(() => machine?.name ?? freeName(machines));
+  const [setup, setSetup] = useState(machine?.options.setup ?? "");
   const [isSending, setSending] = useState(false);
   const [problem, setProblem] = useState("");
   const edited = { script, setScript: (next: string) => keepScript(withSuitableImage(next, images)) };
-  const wishes = wishesOf(script);
-  const question = JSON.stringify(wishes);
+  const wishes = wishesOf(script, setup);
+  const question = JSON.stringify(wishesOf(script, "")); // the setup line changes no price
   const ask = () => quoteMachine(machine?.name ?? "new", wishes);
   const quotes = useAnswer(question, ask, 300);
   const price = useMachinePrice(quotes.value);
@@ -105,13 +114,15 @@ function Form({ machines, images, machine }: { machines: Machine[]; images: Save
             <ImageChoice {...edited} />
             <small>{t("machineKeeps")}</small>
             <small>{t("machineLoses")}</small>
+            <Field label="machineSetup" placeholder="apt-get update && apt-get install -y ffmpeg" value={setup} set={setSetup} />
+            <SystemPackages hasImage={Boolean(option(script, "image"))} site={price.bid?.site} />
           </Panel>
           <Panel title="machineDataAndName" class="stack">
             <DatasetChoice {...edited} />
             {!machine && <Field label="name" required value={typedName} set={setName} />}
-            <details open={["idle", "sites", "account"].some((name) => machine?.options[name])}>
+            <details open={["disk", "idle", "sites", "account"].some((name) => machine?.options[name])}>
               <summary>{t("more")}</summary>
-              <JobFields fields={[idleField, ...fieldsNamed("sites", "account")]} {...edited} />
+              <JobFields fields={[diskField, idleField, ...fieldsNamed("sites", "account")]} {...edited} />
             </details>
           </Panel>
         </div>

@@ -1,10 +1,9 @@
 // More time for a running machine. Beyond its job's limit, the machine saves its files and starts again.
 import { useState } from "preact/hooks";
 import { change, useAnswer } from "../api";
-import { type Machine, quoteMachine, startMachine } from "../machines";
+import { type Machine, quoteMachine, secondsUntil, startMachine } from "../machines";
 import { Pending } from "../parts";
 import { Guarded } from "../parts/guarded";
-import { secondsUntil } from "../parts/session_warnings";
 import { TimeField } from "../parts/time_field";
 import { roundedUp } from "../price";
 import { refresh } from "../state";

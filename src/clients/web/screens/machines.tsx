@@ -1,10 +1,12 @@
+import type { ComponentChildren } from "preact";
 import { change, report, useAnswer } from "../api";
 import { modelName } from "../cards";
-import { type Machine, openMachine, readMachines, stopMachine, terminalAddress } from "../machines";
+import { type Machine, openMachine, readMachines, secondsUntil, stopMachine, terminalAddress } from "../machines";
 import { Empty, Figure, Pending } from "../parts";
 import { AnyPort } from "../parts/any_port";
 import { Guarded } from "../parts/guarded";
-import { secondsUntil, SessionWarnings } from "../parts/session_warnings";
+import { SessionWarnings } from "../parts/session_warnings";
+import { place } from "../state";
 import "../styles/machines.css";
 import { amount, bytes, cost, listed, sentence, siteName, span, t } from "../text";
 import type { Job, Reply } from "../types";
@@ -14,7 +16,7 @@ import { restoredText } from "./workspaces";
 
 const tones = { starting: "PENDING", running: "RUNNING", saving: "COMPLETING", stopped: "CANCELLED" };
 
-function cardOf({ options: { gpu = "", gpus = gpu ? "1" : "0", cpus = "1" } }: Machine): string {
+export function cardOf({ options: { gpu = "", gpus = gpu ? "1" : "0", cpus = "1" } }: Machine): string {
   return gpus === "0" ? `${t("cardCpu")} · ${t("coresOfJob", cpus)}` : `${gpus} × ${modelName(gpu) || t("anyModel")}`;
 }
 
@@ -78,7 +80,7 @@ function Buttons({ machine }: { machine: Machine }) {
         </a>
       )}
       {(state === "running" || state === "stopped") && link(asJobAddress(machine), t("machineAsJob"))}
-      {state === "stopped" && link(`#/machines/${name}`, t("machineFiles"))}
+      {state === "stopped" && !place().path[1] && link(`#/machines/${name}`, t("machineFiles"))}
       {isStarted && (
         <Guarded
           label={t("machineStop")}
@@ -99,8 +101,9 @@ function Buttons({ machine }: { machine: Machine }) {
   );
 }
 
-// Says why a machine is not running, unless its job was simply cancelled, which is how machines normally stop.
-function remarkOn({ job, state }: Machine): string {
+// Says why a machine is not running, unless its user stopped it.
+export function remarkOn({ job, state, ran_out_of_time }: Machine): string {
+  if (ran_out_of_time) return t("machineTimeOver");
   return job && state !== "running" && job.reason_code !== "cancelled" ? whyOf(job) : "";
 }
 
@@ -118,13 +121,14 @@ export function RestoredFiles({ machine }: { machine?: Machine }) {
   return machine?.restored ? <p class="band problem">{restoredText(machine.restored)}</p> : null;
 }
 
-function Row({ machine }: { machine: Machine }) {
+// The children take the place of the facts that a list shows.
+export function MachineRow({ machine, children }: { machine: Machine; children?: ComponentChildren }) {
   const { name, job, state, problem } = machine;
   return (
     <section class="machine" aria-label={name}>
       <div class="heading">
         <h2>
-          {name} <span class={`state tone ${tones[state]}`}>{t(`machine_${state}`)}</span>
+          {!children && <a href={`#/machines/${name}`}>{name}</a>} <span class={`state tone ${tones[state]}`}>{t(`machine_${state}`)}</span>
         </h2>
         <Buttons machine={machine} />
       </div>
@@ -132,18 +136,14 @@ function Row({ machine }: { machine: Machine }) {
       {problem && <p class="band problem">{t("workspaceUnsaved", sentence(machine.problem_code, machine.problem_values))}</p>}
       <RestoredFiles machine={machine} />
       <UnsavedFiles machine={machine} />
-      <Facts machine={machine} />
-      {job && (
-        <small>
-          <a href={`#/jobs/${job.id}`}>{t("machineJob", job.id)}</a> {remarkOn(machine)}
-        </small>
-      )}
+      {children ?? <Facts machine={machine} />}
+      <small>{remarkOn(machine)}</small>
     </section>
   );
 }
 
 export function MachineRows({ machines }: { machines: Machine[] }) {
-  return <>{machines.map((machine) => <Row key={machine.name} machine={machine} />)}</>;
+  return <>{machines.map((machine) => <MachineRow key={machine.name} machine={machine} />)}</>;
 }
 
 export function Machines() {

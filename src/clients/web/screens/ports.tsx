@@ -33,7 +33,7 @@ export function Ports({ job }: { job: Job }) {
           <pre>{answer.ports.map((port) => `hansa forward ${job.id} ${port}`).join("\n")}</pre>
         </>
       )}
-      {machine && <a href="#/machines">{t("labelled", t("machines"), machine.name)}</a>}
+      {machine && <a href={`#/machines/${machine.name}`}>{t("labelled", t("machines"), machine.name)}</a>}
       {answer.idle_s > 0 && <p class="faint">{t("stopsWhenIdle", span(answer.idle_s))}</p>}
     </Panel>
   );

@@ -43,6 +43,42 @@ export default {
     "此开发机没有安装 Jupyter，已为您打开终端。如需笔记本，请在终端运行：pip install jupyterlab",
   ],
 
+  machineCpu: ["CPU", "CPU"],
+  machineCardLoad: ["GPU", "GPU"],
+  machineDisk: ["Disk", "磁盘"],
+  machineSavedFiles: ["Saved files", "已保存的文件"],
+  machineAsked: ["You started it.", "您启动了开发机。"],
+  machineStartedAt: ["It began to run at {0}.", "开始在 {0} 运行。"],
+  machineWasStopped: ["It was stopped.", "开发机已停止。"],
+  machineTimeOver: ["It stopped because its time was over.", "运行时长已用完，开发机已停止。"],
+  machineLog: ["Log of the job {0}", "作业 {0} 的日志"],
+  machineAccess: ["From your own computer", "从自己的电脑连接"],
+  machineAccessHelp: [
+    "After hansa login, the first line sets up ssh once. The second line also works in VS Code.",
+    "运行 hansa login 后，用第一行配置一次 ssh。第二行的主机名也可用于 VS Code。",
+  ],
+  machinePortsHelp: ["The notebook, or any other port, such as TensorBoard's:", "笔记本或其他任意端口（如 TensorBoard）："],
+  machineUpload: ["Upload files", "上传文件"],
+  machineUploadFolder: ["Upload a folder", "上传文件夹"],
+  machineDownloadFolder: ["Download this folder", "下载此文件夹"],
+  machineDeleteFile: ["Delete {0} from the machine?", "从开发机删除 {0}？"],
+  machineFilesFixed: ["To upload or delete files, start the machine.", "如要上传或删除文件，请先启动开发机。"],
+  machineShare: ["Share as a data set", "共享为数据集"],
+  machineShareAsk: ["Make a data set of {0}?", "将 {0} 保存为数据集？"],
+  machineShareHelp: [
+    "Your colleagues can then use these files. Later changes in the machine don't reach the data set.",
+    "之后同事即可使用这些文件。开发机中此后的改动不会影响该数据集。",
+  ],
+  machineShared: ["The data set {0} is ready.", "数据集 {0} 已就绪。"],
+
+  machineDiskSize: ["Disk space (100G)", "磁盘空间（如 100G）"],
+  machineSetup: ["Setup line, run at each start", "初始化命令（每次启动时运行）"],
+  machinePackagesWork: ["You are root in the image, so apt-get install works.", "您在镜像中是 root，可以使用 apt-get install。"],
+  machinePackagesNeedImage: ["Without an image, you can't install system packages.", "未选择镜像时，无法安装系统软件包。"],
+  machinePackagesRefused: [
+    "{0} does not let you install system packages. pip and conda work.",
+    "{0} 不允许安装系统软件包，pip 和 conda 仍可使用。",
+  ],
   machineStopAfter: ["Stop after (30m, 2h)", "运行时长（如 30m、2h）"],
   machineIdle: ["Stop when idle for", "空闲多久后停止"],
   machineIdleNever: ["Never", "不停止"],
@@ -94,19 +130,37 @@ export default {
 
   terminal: ["Terminal", "终端"],
   terminalEnded: ["The terminal has ended. Press Enter for a new one.", "终端已结束。按回车键可重新打开。"],
+  terminalAgain: ["Press Enter to connect again.", "按回车键可重新连接。"],
+  terminalReconnects: ["Connecting again…", "正在重新连接…"],
+  terminalMachineStopped: ["The machine {0} is not running.", "开发机 {0} 未在运行。"],
   terminalSkipped: ["[Output came too fast. A part was left out here.]", "［输出过快，此处省略了一部分。］"],
   terminalSignIn: ["Sign in on the page first.", "请先在网页上登录。"],
   sessionEnds: ["The time is over in {0}. Save your work.", "时间将在 {0} 后用完，请保存您的工作。"],
-  sessionDiskFull: [
-    "The disk is full, so programs can't write. Delete files that you don't need.",
-    "磁盘已满，程序无法写入。请删除不需要的文件。",
-  ],
-  sessionDiskOver: [
-    "Your files take more disk space than is allowed here. Delete some, or this session stops within two minutes.",
-    "您的文件已超过此处允许的磁盘用量。请删除一些，否则此会话将在两分钟内停止。",
-  ],
-  sessionIdle: [
+
+  event_idle: [
     "This session is idle, and will soon stop. To keep it, save a file or type in its terminal.",
     "此会话处于空闲状态，即将停止。如要保留，请保存文件或在终端中输入内容。",
   ],
+  event_inUse: ["It is in use again.", "已恢复使用。"],
+  event_diskFull: [
+    "The disk is full, so programs can't write. Delete files that you don't need.",
+    "磁盘已满，程序无法写入。请删除不需要的文件。",
+  ],
+  event_diskOver: [
+    "Your files take more disk space than is allowed here. Delete some, or this session stops within two minutes.",
+    "您的文件已超过此处允许的磁盘用量。请删除一些，否则此会话将在两分钟内停止。",
+  ],
+  event_diskFree: ["The disk has room again.", "磁盘已恢复可用空间。"],
+  event_memoryKill: [
+    "The memory ran out, so the largest program was killed, such as a notebook's kernel. Use less, or start again with more.",
+    "内存已用尽，占用最多的程序（如笔记本内核）已被终止。请减少用量，或用更多内存重新启动。",
+  ],
+  event_setupRuns: ["The setup line is running. The notebook starts after it.", "初始化命令正在运行，完成后才会启动笔记本。"],
+  event_setupDone: ["The setup line has finished.", "初始化命令已完成。"],
+  event_setupFailed: ["The setup line failed ({0}). The log has its output.", "初始化命令失败（{0}），其输出见日志。"],
+  event_jupyterFailed: [
+    "Jupyter does not start: {0}. A new package may have broken it. Repair it in the terminal, and press Open.",
+    "Jupyter 无法启动：{0}。可能是新安装的软件包破坏了它。请在终端中修复，再点击“打开”。",
+  ],
+  event_jupyterWorks: ["Jupyter works again.", "Jupyter 已恢复正常。"],
 } satisfies Texts;

@@ -8,7 +8,9 @@
 #include <sys/wait.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdlib>
+#include <ctime>
 #include <utility>
 
 #include "hansa/types/sessions/notice.hpp"
@@ -19,14 +21,23 @@
 namespace hansa {
 namespace {
 
-// Warns of the time limit, of the idle stop and of a full disk, in the log and on the job's terminals.
+std::string utc_now() {
+  const auto now = std::time(nullptr);
+  std::tm parts{};
+  std::array<char, 32> text{};
+  return {text.data(), std::strftime(text.data(), text.size(), "%FT%TZ", ::gmtime_r(&now, &parts))};
+}
+
+// Warns of the time limit, the idle stop, a full disk and a lack of memory, in the log and on the job's terminals.
 class SessionWatch {
  public:
-  SessionWatch(Activity activity, int control_folder, const RunSpec& spec, const GuestDisk& disk, int log)
+  SessionWatch(Activity activity, int control_folder, const RunSpec& spec, const GuestDisk& disk,
+               const MemoryKills& kills, int log)
       : activity_(std::move(activity)),
         control_(control_folder),
         spec_(spec),
         disk_(disk),
+        kills_(kills),
         log_(log),
         idle_ms_(std::int64_t{spec.launch.idle_s.value_or(0)} * 1'000),
         limit_ms_(spec.time_limit_us / 1'000) {}
@@ -34,30 +45,33 @@ class SessionWatch {
   void wait_until_idle() {
     const auto shortest_ms = std::min(idle_ms_ > 0 ? idle_ms_ : INT64_MAX, limit_ms_ > 0 ? limit_ms_ : INT64_MAX);
     for (;;) {
-      const auto of_disk = watch_disk_for(std::clamp<std::int64_t>(shortest_ms / 10, 1'000, 30'000));
+      const auto news = watch_limits_for(std::clamp<std::int64_t>(shortest_ms / 10, 1'000, 30'000));
       const auto now = wall_ms();
       active_ = activity_.has_worked() ? now : std::max(active_, activity_.last_input());
-      if (!of_disk.empty()) tell(of_disk);
+      if (!news.empty()) tell(news);
       warn_of_limit(now);
       if (idle_ms_ > 0 && is_over(now)) return;
     }
   }
 
  private:
-  // Writes the message in both languages, because the wrapper does not know its user's language.
+  // Writes the message in both languages, because the wrapper does not know its user's language. The page shows
+  // the English lines of the log as events, so they end with the time.
   void tell(const Reason& news, bool on_terminals = true) const {
     for (const auto language : {Language::en, Language::zh}) {
       const auto line = "hansa: " + to_text(news, language);
-      write_all(log_, line + "\n");
+      write_all(log_, line + (language == Language::en ? " [" + utc_now() + "]\n" : "\n"));
       if (on_terminals) activity_.tell_terminals((language == Language::en ? "\r\n" : "") + line + "\r\n");
     }
   }
 
-  // Waits, and returns early with the news if the disk runs out of room or gets some again.
-  Reason watch_disk_for(std::int64_t time_ms) {
+  // Waits, and returns early with the news if a program is killed for memory, or the disk fills or gets room again.
+  Reason watch_limits_for(std::int64_t time_ms) {
     for (; time_ms > 0; time_ms -= 1'000) {
       reserve_room_in_log();
       ::poll(nullptr, 0, static_cast<int>(std::min<std::int64_t>(time_ms, 1'000)));
+      if (const auto kills = kills_.count(); kills > std::exchange(told_kills_, kills))
+        return ReasonCode::session_memory_kill;
       auto lack = lack_of_room();
       if (lacks_room_ == !lack.empty()) continue;
       lacks_room_ = !lacks_room_;
@@ -104,6 +118,7 @@ class SessionWatch {
   const int control_;
   const RunSpec& spec_;
   const GuestDisk& disk_;
+  const MemoryKills& kills_;
   const int log_;
   const std::int64_t idle_ms_;   // 0: never idle
   const std::int64_t limit_ms_;  // 0: none
@@ -112,11 +127,12 @@ class SessionWatch {
   std::int64_t warned_ = 0;  // when the idle warning was given; 0: not given
   bool has_told_limit_ = false;
   bool lacks_room_ = false;
+  std::int64_t told_kills_ = 0;
 };
 
 }  // namespace
 
-IdleWatch::IdleWatch(int control_folder, const RunSpec& spec, const GuestDisk& disk, int log)
+IdleWatch::IdleWatch(int control_folder, const RunSpec& spec, const GuestDisk& disk, const MemoryKills& kills, int log)
     : idle_s_(spec.launch.idle_s.value_or(0)) {
   if (!spec.launch.idle_s || std::strtol(spec.variable("SLURM_JOB_NUM_NODES").c_str(), nullptr, 10) > 1) return;
   const ProcessIdentity wrapper{::getpid(), process_facts(::getpid()).value_or(ProcessFacts{}).start_ticks,
@@ -125,7 +141,7 @@ IdleWatch::IdleWatch(int control_folder, const RunSpec& spec, const GuestDisk& d
   if (watcher_ != 0) return;
   ::setsid();  // a session of its own, so that it does not count as a process of the job
   if (::prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || ::getppid() != wrapper.pid) ::_exit(1);
-  SessionWatch({control_folder, spec, {spec.run, wrapper, spec.cgroups}}, control_folder, spec, disk, log)
+  SessionWatch({control_folder, spec, {spec.run, wrapper, spec.cgroups}}, control_folder, spec, disk, kills, log)
       .wait_until_idle();
   ::_exit(0);
 }
