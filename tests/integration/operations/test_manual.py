@@ -51,9 +51,7 @@ class Block:
         elif "at the top" in self.instruction:
             at = 0
         else:
-            lacking = self.text.partition("\n")[0] if "a site from before" in self.instruction else None
-            kept = [table for header, table in zip(headers, tables)
-                    if header != lacking and not header.startswith(self.replaced(TABLE))]
+            kept = [table for header, table in zip(headers, tables) if not header.startswith(self.replaced(TABLE))]
             return "".join(kept) + self.text
         first, *rest = tables[at].splitlines(keepends=True)
         replaced = self.replaced(KEY)
