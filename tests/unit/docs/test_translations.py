@@ -1,5 +1,6 @@
 """Each Chinese page names the English text that it translates, by a stamp, and says who wrote it."""
 import hashlib
+import re
 import tempfile
 import unittest
 from pathlib import Path
@@ -7,6 +8,7 @@ from pathlib import Path
 from pages import ROOT
 
 TRANSLATED = ("README.md", "docs/concepts.md", "docs/companies/*.md", "docs/*/quickstart.md")
+OPERATORS_TASKS = ("install", "slurm", "federation", "policy", "publish", "backup", "troubleshooting")
 WRITTEN_BY_A_MODEL = "本页由语言模型"
 
 
@@ -29,6 +31,10 @@ def outdated(root):
             if not chinese.exists() or stamp(english) not in chinese.read_text(encoding="utf-8")]
 
 
+def code_blocks(page):
+    return re.findall(r"(?ms)^```.*?^```", page.read_text(encoding="utf-8"))
+
+
 class Translations(unittest.TestCase):
     def test_no_english_page_has_changed_since_its_translation(self):
         if advice := outdated(ROOT):
@@ -37,6 +43,11 @@ class Translations(unittest.TestCase):
     def test_each_chinese_page_says_that_a_model_wrote_it(self):
         for page in [ROOT / "README.zh.md", *ROOT.glob("docs/zh/**/*.md")]:
             self.assertTrue(WRITTEN_BY_A_MODEL in page.read_text(encoding="utf-8"), page)
+
+    def test_an_operators_tasks_have_the_same_commands_and_output_in_chinese(self):
+        for name in OPERATORS_TASKS:
+            with self.subTest(name):
+                self.assertEqual(code_blocks(ROOT / f"docs/zh/operators/{name}.md"), code_blocks(ROOT / f"docs/operators/{name}.md"))
 
     def test_a_missing_translation_and_a_changed_original_are_found(self):
         with tempfile.TemporaryDirectory() as folder:

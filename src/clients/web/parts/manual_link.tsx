@@ -5,7 +5,7 @@ import { language, t, type Text } from "../text";
 
 export type ManualPage = `docs/${string}.md${string}`;
 
-const translated = /^docs\/(README|concepts|companies\/|accountants\/quickstart|operators\/plan-capacity|users\/(job-waits|job-failed|serve-a-model))/;
+const translated = /^docs\/(README|concepts|companies\/|accountants\/quickstart|operators\/(plan-capacity|federation)|users\/(job-waits|job-failed|serve-a-model))/;
 
 function manualAddress(page: ManualPage): string {
   const folder = language === "zh" && translated.test(page) ? "manual/zh/" : "manual/";
