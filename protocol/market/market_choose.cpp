@@ -45,6 +45,15 @@ void pass_over_other_currencies(Call& call, const std::string& currency) {
   }
 }
 
+// A call has the home of the job that joined its group last. But each waiting job is weighed by its own place in the
+// queue, so the explanation must show that place.
+void take_place_in_queue(Call& call, const JobId& job, const OrderBook& book, MarketView& view, Instant now) {
+  const auto* entry = book.find(job);
+  if (!call.home || entry == nullptr || !entry->at_home) return;
+  call.home->start = view.home_start(job, now).value_or(call.home->start);
+  call.home->looseness = 0;
+}
+
 }  // namespace
 
 void Market::quote(Now now, QuoteId id, const Shared<JobRequest>& request, const std::optional<HomeOffer>& home,
@@ -73,6 +82,8 @@ void Market::close(Now now, CallId id, Effects& out) {
     note_calls_in_vain(now.instant, call, *group);
     const auto awards =
         call.compares_all ? choose_by_figure(now.instant, call, bids) : choose(now.instant, call, *group, bids);
+    if (!call.jobs.empty())
+      take_place_in_queue(call, awards.empty() ? call.jobs.front() : awards.front().job, book_, view_, now.instant);
     const auto before = std::exchange(group->explanation, explain(now, call, bids, how_of(now.instant, call, bids)));
     if (!group->can_stay && awards.empty() && before && has_new_kind_of_decline(*group->explanation, *before))
       explain_again(call, *group);

@@ -1,7 +1,10 @@
 // Market: how a choice was made, for `hansa why` and for quotes.
 #include <algorithm>
+#include <iterator>
 
+#include "messages/outlook.hpp"
 #include "protocol/market/market.hpp"
+#include "protocol/market/what_decided.hpp"
 #include "protocol/wire/decline_text.hpp"
 
 namespace hansa {
@@ -10,6 +13,37 @@ namespace hansa {
 static void sort_by_rank(std::vector<ExplainedSite>& lines) {
   std::ranges::stable_sort(
       lines, {}, [](const ExplainedSite& line) { return std::pair(line.card.terms.empty(), line.card.rank()); });
+}
+
+static Reason start_of_offer(const Option& offer) {
+  return {ReasonCode::starts_there, {{"site", offer.site.value}, {"start_s", offer.start + offer.transfer}}};
+}
+
+// For a bid that is ahead by its start: both starts, and whether the gain was enough.
+static Reason both_starts(const Option& bid, const Option& home, bool is_taken) {
+  auto how = start_of_offer(bid);
+  if (is_taken) {
+    how.code = home.is_self ? ReasonCode::sooner_than_here : ReasonCode::sooner_than_there;
+  } else {
+    how.code = home.is_self ? ReasonCode::gains_little_here : ReasonCode::gains_little_there;
+  }
+  if (!home.is_self) how.values.emplace_back("host", home.site.value);
+  how.values.emplace_back("here_s", home.start);
+  return how;
+}
+
+// `home` is the place where the job would wait otherwise, which may be another site's queue.
+static Reason how_against_home(const ScoredOffer& bid, const ScoredOffer& home, bool is_taken,
+                               const JobRequest& request, const std::string& currency) {
+  if (is_taken && bid.option.looseness < home.option.looseness)
+    return {ReasonCode::fills_gap, {{"site", bid.option.site.value}}};
+  const bool is_ahead = bid.card.rank() < home.card.rank();
+  auto decided = is_ahead ? what_decided(bid, home, request, currency) : what_decided(home, bid, request, currency);
+  if (is_ahead && decided.code == ReasonCode::decided_by_start) return both_starts(bid.option, home.option, is_taken);
+  auto how = start_of_offer(bid.option);
+  if (is_ahead && !is_taken) decided = Reason(ReasonCode::not_worth_moving, {{"site", home.option.site.value}});
+  how.add(std::move(decided));
+  return how;
 }
 
 Reason Market::how_by_figure(const Call& call, const Standing& best) {
@@ -30,21 +64,18 @@ Reason Market::how_of(Instant now, const Call& call, const std::vector<Standing>
     if (taken != bids.end()) return how_by_figure(call, *taken);
     if (call.compares_all) return ReasonCode::no_usable_bid;
   }
-  const auto& best = bids.front();
-  Reason how(ReasonCode::starts_there,
-             {{"site", best.asked->site.value}, {"start_s", best.option.start + best.option.transfer}});
-  if (!call.home) return how;
-  const auto& waits_at = call.home->site.value;
-  const bool is_self = waits_at.empty();
-  const bool fits_tighter = best.option.looseness < home_option(now, *call.request, *call.home, call.aims).looseness;
-  if (best.used > 0 && fits_tighter) return {ReasonCode::fills_gap, {{"site", best.asked->site.value}}};
-  if (best.used > 0) {
-    how.code = is_self ? ReasonCode::sooner_than_here : ReasonCode::sooner_than_there;
-  } else {
-    how.code = is_self ? ReasonCode::gains_little_here : ReasonCode::gains_little_there;
+  auto chosen = std::ranges::find_if(bids, [](const Standing& each) { return each.used > 0; });
+  if (chosen == bids.end()) chosen = bids.begin();
+  const ScoredOffer best{chosen->option, chosen->card};
+  const auto& currency = chosen->asked->bid->terms->price.currency;
+  if (call.home) {
+    const auto home = home_option(now, *call.request, *call.home, call.aims);
+    return how_against_home(best, {home, score_.card(home, *call.request)}, chosen->used > 0, *call.request, currency);
   }
-  if (!is_self) how.values.emplace_back("host", waits_at);
-  how.values.emplace_back("here_s", std::max(Duration{0}, call.home->start - now));
+  auto how = start_of_offer(best.option);
+  if (bids.size() == 1) how.add(ReasonCode::only_offer);
+  if (const auto next = std::next(chosen); next != bids.end())
+    how.add(what_decided(best, {next->option, next->card}, *call.request, currency));
   return how;
 }
 
