@@ -76,5 +76,5 @@ foreach(name IN LISTS slurm_commands)  # Slurm's commands: the same program by o
 endforeach()
 
 hansa_compile(light hansad hansa hansa-init hansa-oidc hansa-pod hansa-shim hansa-simulate)
-add_custom_target(demo_programs DEPENDS hansad hansa hansa-init hansa-shim)
-add_custom_target(programs ALL DEPENDS demo_programs hansa-oidc hansa-tls hansa-top hansa-simulate hansa-pod hansa-loader hansa-probe)
+add_custom_target(demo_programs DEPENDS hansad hansa hansa-init hansa-shim hansa-simulate)
+add_custom_target(programs ALL DEPENDS demo_programs hansa-oidc hansa-tls hansa-top hansa-pod hansa-loader hansa-probe)
