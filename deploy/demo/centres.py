@@ -1,10 +1,11 @@
 """Two centres, which connect Suzhou's federation to that of the west."""
 import re
 import subprocess
+from collections.abc import Callable
 from decimal import Decimal
 
 from command import DemoError
-from federation import Federation, Site
+from federation import READY_S, Federation, Site
 from scenario import SitePlan
 
 EAST_CENTRE, WEST_CENTRE = "jiangsu", "lanzhou"
@@ -16,9 +17,7 @@ PLANS = (SitePlan(EAST_CENTRE, "Jiangsu's scheduling centre", "cn/east/suzhou", 
 
 class Centres:
     def __init__(self, federation: Federation) -> None:
-        for plan in PLANS:
-            federation.sites[plan.name] = Site(plan, federation.folder / plan.name, federation.programs)
-        self.east, self.west = federation.sites[EAST_CENTRE], federation.sites[WEST_CENTRE]
+        self.east, self.west = map(federation.add, PLANS)
 
     def connect(self) -> None:
         """Writes what each centre's operator adds to hansad.toml, and removes the pool that hansa init made."""
@@ -30,6 +29,19 @@ class Centres:
             table = subprocess.check_output([other.programs / "hansad", "--peer", other.config], text=True)
             with open(site.config, "a", encoding="utf-8") as config:
                 config.write(f"\n{table}")
+
+    def wait_until_seen(self, origin: Site, regions: set[str], wait: Callable) -> None:
+        def sees_free_cards() -> bool:
+            sums = (origin.get("/v1/sites") or {}).get("other_regions", [])
+            return regions <= {row["region"] for row in sums if row["units_free"]}
+        wait(READY_S, sees_free_cards, f"{origin.name} to see the west")
+
+    def check_passed(self, runs: int) -> None:
+        """By its own count, each centre has passed so many runs to the west."""
+        for site, direction in ((self.east, "outward"), (self.west, "inward")):
+            own = next(row for row in site.ask("/v1/sites")["sites"] if row["self"])
+            if own["passed"][direction] < runs:
+                raise DemoError(f"the centre {site.name} has passed {own['passed'][direction]} runs on, not {runs}")
 
     def check_price(self, charge: dict, list_price: float) -> None:
         if abs(Decimal(charge["unit_price"]) - Decimal(list_price) * (1 + MARGIN) ** 2) > Decimal("0.001"):

@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 PATIENCE_S = 180
+USER_PATH = "/usr/local/bin:/usr/bin:/bin"
 
 
 class DemoError(Exception):
@@ -32,14 +33,14 @@ class SocketConnection(http.client.HTTPConnection):
         self.sock.connect(str(self.path))
 
 
-def user_environment(socket_path: Path):
+def user_environment(socket_path: Path, home=None):
     """What a user's shell would have: little, so that jobs carry nothing of this machine's with them."""
-    return {"PATH": "/usr/local/bin:/usr/bin:/bin", "HOME": os.environ.get("HOME", "/"), "LANG": "C.UTF-8",
+    return {"PATH": USER_PATH, "HOME": str(home or os.environ.get("HOME", "/")), "LANG": "C.UTF-8",
             "HANSA_SOCKET": str(socket_path), "XDG_CACHE_HOME": str(socket_path.with_name("user-cache"))}
 
 
-def hansa(program: Path, socket_path: Path, *arguments, cwd=None) -> Answer:
-    done = subprocess.run([program, *map(str, arguments)], env=user_environment(socket_path), cwd=cwd, text=True,
+def hansa(program: Path, socket_path: Path, *arguments, cwd=None, home=None) -> Answer:
+    done = subprocess.run([program, *map(str, arguments)], env=user_environment(socket_path, home), cwd=cwd, text=True,
                           capture_output=True, timeout=PATIENCE_S, stdin=subprocess.DEVNULL, check=False)
     return Answer(done.returncode, done.stdout.strip(), done.stderr.strip())
 

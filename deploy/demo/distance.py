@@ -7,9 +7,10 @@ import asyncio
 import contextlib
 import functools
 import json
-import os
 import sys
 from pathlib import Path
+
+from sockets import sockets_of, tcp_sockets
 
 LOOPBACK = "127.0.0.1"
 PIECE = 256 * 1024
@@ -17,21 +18,16 @@ PIECES_UNDER_WAY = 64
 LOOK_EVERY_S = 0.2
 
 
-def sockets_of(site: str) -> set[str]:
-    found = set()
+def sockets_of_site(site: str) -> set[str]:
     with contextlib.suppress(OSError, ValueError):
-        for descriptor in Path(f"/proc/{int(Path(site, 'pid').read_text())}/fd").iterdir():
-            with contextlib.suppress(OSError):
-                found.add(os.readlink(descriptor))
-    return found
+        return sockets_of(int(Path(site, "pid").read_text()))
+    return set()
 
 
 def sites_by_ports(sites: list[str]) -> dict[tuple[int, ...], str]:
     """Whose each TCP connection is, by its own port and that of its other end."""
-    owners = {name: site for site in sites for name in sockets_of(site)}
-    rows = (line.split() for table in Path("/proc/net").glob("tcp*") for line in table.read_text().splitlines()[1:])
-    return {(int(row[1][-4:], 16), int(row[2][-4:], 16)): owner
-            for row in rows if (owner := owners.get(f"socket:[{row[9]}]"))}
+    owners = {name: site for site in sites for name in sockets_of_site(site)}
+    return {(port, other): owners[name] for name, port, other, _ in tcp_sockets() if name in owners}
 
 
 class Callers:

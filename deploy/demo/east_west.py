@@ -1,19 +1,19 @@
 """The scenario east-west: two centres connect Suzhou to the west, and each kind of work finds its place."""
-import dataclasses
 import json
 import subprocess
 import sys
 from decimal import Decimal
-from functools import partial
 from pathlib import Path
 
+import bills
 import checks
 from centres import EAST_CENTRE, MARGIN, WEST_CENTRE, Centres
 from command import DemoError
-from federation import READY_S, Federation, free_ports
-from jobs import Job, copied, resources
+from federation import Federation, free_ports
+from jobs import Job, request
+from narrator import Narrator
 from story import RUN_S, Story, place_of
-from watch import Watch
+from table import table_of
 
 WEST = "cn/west"
 NEAR_MS = 10
@@ -21,10 +21,9 @@ A100 = ("--gpu", "a100", "--gpus", "8")
 
 
 class EastWest(Story):
-    def __init__(self, federation: Federation, watch: Watch) -> None:
-        super().__init__(federation, watch)
+    def __init__(self, federation: Federation, narrator: Narrator) -> None:
+        super().__init__(federation, narrator)
         self.centres = Centres(federation)
-        self.sites = federation.sites
         self.west = [name for name, site in self.sites.items() if site.plan.region.startswith(WEST)]
         self.east = [name for name in self.sites if name not in self.west]
         self.charges: dict[str, dict] = {}  # by job
@@ -35,12 +34,15 @@ class EastWest(Story):
         live = self.keep_work_east()
         self.send_work_west()
         self.wait_for_all([job for job in self.jobs if job is not live])
-        self.cancel_services([live])
-        self.bring_home()
+        self.wait_for_log(live, "ready")
+        self.cancel(live)
+        self.wait_for_all([live])
+        self.look_at_results()
         self.add_up_bills()
 
     def open_east(self) -> None:
-        self.watch.say("Suzhou's nine sites and its centre open; the city's ledgers lie at taihu")
+        self.narrator.chapter("Two centres connect Suzhou to the west")
+        self.narrator.say("Suzhou's nine sites and its centre open. The city's ledgers lie at taihu.")
         self.federation.make()
         self.add_distance()
         self.centres.connect()
@@ -64,48 +66,42 @@ class EastWest(Story):
             raise DemoError("the relay between the sites did not start")
 
     def open_west(self) -> None:
-        self.watch.say(f"the west is a federation of its own; only its centre {WEST_CENTRE} talks to {EAST_CENTRE}")
-        self.watch.also_asks.add(self.west[0])
-        self.federation.open(self.west, self.wait, self.found_west, apart=True)
+        self.narrator.say(f"The west is a federation of its own. Only its centre {WEST_CENTRE} talks to {EAST_CENTRE}.")
+        self.federation.open(self.west, self.wait, "west")
         regions = {self.sites[name].plan.region for name in self.west}
         for origin in ("taihu", "wujiang"):
-            self.wait(READY_S, partial(self.sees_free_cards, origin, regions), f"{origin} to see the west")
-        self.watch.say(f"Suzhou sees no western site, only sums: {', '.join(sorted(regions))}")
-
-    def found_west(self, names: list[str]) -> None:
-        founder = self.sites[names[0]]
-        founder.must("federation", "create", "west")
-        for name in names[1:]:
-            self.sites[name].must("join", founder.must("invite", "--site", name, "--quiet"))
-
-    def sees_free_cards(self, origin: str, regions: set[str]) -> bool:
-        sums = (self.sites[origin].get("/v1/sites") or {}).get("other_regions", [])
-        return regions <= {row["region"] for row in sums if row["units_free"]}
+            self.centres.wait_until_seen(self.sites[origin], regions, self.wait)
+        self.narrator.say("Suzhou sees no western site, only sums:")
+        self.narrator.typed("hansa sites", "…\n" + self.sites["wujiang"].must("sites").split("\n\n")[1])
 
     def keep_work_east(self) -> Job:
-        self.watch.say(f"a live service wants the cheapest site within {NEAR_MS} ms; urgent work starts at once; "
-                       "the audit can wait, but its data lie at taihu")
-        service = self.make.service("huqiu", "live")
-        options = [*resources("--name", "live", *A100, "--prefer", "cheapest", "--within", f"{NEAR_MS}ms"),
-                   *service.options[service.options.index("--workdir"):]]
-        live = self.submit(dataclasses.replace(service, options=options, hosts=set(self.east) - {EAST_CENTRE}))
+        self.narrator.chapter("Each kind of work finds its place")
+        self.narrator.say(f"A live service wants the cheapest site within {NEAR_MS} ms. Urgent work wants the fastest. "
+                          "Data-heavy work can wait, but its data lie at taihu.")
+        live = self.submit(self.make.service("live", "huqiu", *A100, "--prefer", "cheapest", "--within", f"{NEAR_MS}ms",
+                                             hosts=set(self.east) - {EAST_CENTRE}))
         self.submit(self.make.train("urgent", "taihu", *A100, "--prefer", "fastest", hosts=["taihu"]))
-        self.submit(Job("audit: data-heavy", "wujiang",
-                        [*resources("--name", "data-heavy", *A100, "--deadline", "8h", "--dataset", "ledgers:require"),
-                         "--workdir", ".", "--output", "total-*.json", "--wrap",
-                         'ln -s "$HANSA_DATASET_LEDGERS/ledger.csv" . && python3 books.py year'],
-                        copied(self.desk / "audit", "books.py"),
+        self.submit(Job("data-heavy", "wujiang",
+                        [*request("data-heavy", *A100, "--deadline", "8h", "--dataset", "ledgers:require"),
+                         "--output", "total-*.json", "--wrap", 'ln -s "$HANSA_DATASET_LEDGERS/ledger.csv" . && python3 books.py'],
+                        self.make.folder_with("audit", "books.py"),
                         lambda results: checks.year(results, self.ledgers / "ledger.csv"), hosts={"taihu"}))
-        self.wait(RUN_S, lambda: self.state(live) == "RUNNING", "the live service to run")
+        self.wait(RUN_S, lambda: self.is_running(live), "the live service to run")
         return live
 
     def send_work_west(self) -> None:
-        self.watch.say("patient work has eight hours and takes the cheapest place; green work takes the cleanest power")
+        self.narrator.say("Patient work has eight hours, and wants the cheapest place. Green work wants the cleanest power.")
         for name, origin, words, host in (
                 ("patient", "taihu", (*A100, "--deadline", "8h"), "gansu"),
                 ("patient-npu", "taihu", ("--gpu", "ascend910b", "--gpus", "8", "--deadline", "8h"), "guizhou"),
                 ("green", "wujiang", (*A100, "--prefer", "greenest"), "sichuan")):
             self.submit(self.make.train(name, origin, *words, hosts=[self.sites[host].plan.region]))
+
+    def look_at_results(self) -> None:
+        found = [(job.name, self.verify(job)) for job in self.jobs]
+        self.narrator.table(table_of(self, self.jobs))
+        self.narrator.say("Their outputs came home, and were opened:")
+        self.narrator.table(found)
 
     def has_charge(self, job: Job) -> bool:
         for charge in json.loads(self.at(job).must("charges", "--format", "json"))["charges"]:
@@ -114,34 +110,30 @@ class EastWest(Story):
 
     def add_up_bills(self) -> None:
         self.wait(RUN_S, lambda: all(self.has_charge(job) for job in self.jobs), "the charges")
-        self.money.settle()
+        signed = bills.settle(self)
         prices = {site.plan.region: pool["price"] for site in self.sites.values() for pool in site.plan.pools}
         for job in self.jobs:
             if region := self.rows(job)[0].get("region_behind"):
                 self.centres.check_price(self.charges[job.id], prices[region])
-        self.centres.check_margins(self.money.bills)
-        to_origins = [bill for bill in self.money.bills if bill["origin"] not in (EAST_CENTRE, WEST_CENTRE)]
-        self.billed = sum((Decimal(bill["total"]) for bill in to_origins), Decimal(0))
-        self.booked = sum((Decimal(charge["booked"]) for charge in self.charges.values() if charge["host"] != charge["origin"]),
-                          Decimal(0))
-        if abs(self.billed - self.booked) > Decimal("0.005") * len(to_origins):
-            raise DemoError(f"the bills to the origins come to {self.billed} CNY, but the origins booked {self.booked}")
+        self.centres.check_margins(signed)
+        to_origins = [bill for bill in signed if bill["origin"] not in (EAST_CENTRE, WEST_CENTRE)]
+        billed = sum((Decimal(bill["total"]) for bill in to_origins), Decimal(0))
+        booked = sum((Decimal(charge["booked"]) for charge in self.charges.values() if charge["host"] != charge["origin"]),
+                     Decimal(0))
+        if abs(billed - booked) > Decimal("0.005") * len(to_origins):
+            raise DemoError(f"the bills to the origins come to {billed} CNY, but the origins booked {booked}")
+        self.narrator.chapter("The bills add up")
+        self.narrator.say("What each job was charged, in CNY. Energy and CO2 are estimates.")
+        self.narrator.table([("JOB", "PAID TO", "REGION", "A UNIT-HOUR", "COST", "WH", "G CO2", "G A KWH"),
+                             *map(self.charge_row, self.jobs)])
+        self.narrator.say(f"What each owner earned and owes, by {len(signed)} bills that both sides signed:")
+        self.narrator.table(bills.balances(self, signed))
+        self.narrator.say(f"The bills come to {billed:.2f} CNY, each rounded to cents, for {booked:.4f} that the origins booked. "
+                          f"Each centre earned what it owes, plus its margin of {MARGIN:.0%}.")
 
-    def print_money(self) -> None:
-        if self.failed:
-            return
-        print("\nWhat each job was charged, in CNY; energy and CO2 are estimates:")
-        print(f"  {'JOB':<13}{'PAID TO':<9}{'REGION':<17}{'A UNIT-HOUR':>12}{'COST':>9}{'WH':>7}{'G CO2':>7}{'G A KWH':>9}")
-        for job in self.jobs:
-            charge = self.charges[job.id]
-            place = place_of(self.rows(job)[0])
-            region = self.sites[place].plan.region if place in self.sites else place
-            kwh, kg = charge["estimated_kwh"], charge["estimated_co2_kg"]
-            print(f"  {job.name:<13}{charge['host']:<9}{region:<17}"
-                  f"{Decimal(charge['unit_price']):>12.2f}{Decimal(charge['booked']):>9.4f}{1000 * kwh:>7.1f}{1000 * kg:>7.1f}"
-                  f"{1000 * kg / kwh if kwh else 0:>9.0f}")
-        self.money.print()
-        print(f"\nThe bills add up: {self.billed:.2f} CNY, each rounded to cents, for {self.booked:.4f} that the origins booked.")
-        print(f"Each centre earned what it owes, plus its margin of {MARGIN:.0%}.")
-        print("\nWhat hansa sites shows of the west at wujiang:")
-        print(self.sites["wujiang"].must("sites").partition("\n\n")[2])
+    def charge_row(self, job: Job) -> tuple[str, ...]:
+        charge, place = self.charges[job.id], place_of(self.rows(job)[0])
+        region = self.sites[place].plan.region if place in self.sites else place
+        kwh, kg = charge["estimated_kwh"], charge["estimated_co2_kg"]
+        return (job.name, charge["host"], region, f"{Decimal(charge['unit_price']):.2f}", f"{Decimal(charge['booked']):.4f}",
+                f"{1000 * kwh:.1f}", f"{1000 * kg:.1f}", f"{1000 * kg / kwh if kwh else 0:.0f}")

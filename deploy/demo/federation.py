@@ -16,7 +16,8 @@ import time
 import tomllib
 from pathlib import Path
 
-from command import DemoError, get, hansa
+from command import PATIENCE_S, DemoError, get, hansa
+from sockets import sockets_of, tcp_sockets
 
 READY_S = 120
 END_S = 10
@@ -54,6 +55,8 @@ class Site:
         self.config = folder / "hansad.toml"
         self.process = None
         self.ports = []
+        self.listens = True  # else it only dials out
+        self.sees_users = False
 
     def hansa(self, *arguments, cwd=None):
         return hansa(self.programs / "hansa", self.socket, *arguments, cwd=cwd)
@@ -61,17 +64,25 @@ class Site:
     def get(self, target):
         return get(self.socket, target)
 
+    def ask(self, target):
+        """Like get(), but it waits for a busy site, and fails without an answer."""
+        if answer := get(self.socket, target, PATIENCE_S):
+            return answer
+        raise DemoError(f"{self.name} does not answer: {self.last_words()}")
+
     def make(self, ports):
         self.ports = ports
-        options = ["--site", self.name, "--region", self.plan.region, "--listen", f"tcp://127.0.0.1:{ports[0]}",
-                   "--bulk-listen", f"tcp://127.0.0.1:{ports[1]}", "--backend", self.plan.backend, "--title", self.plan.title]
+        options = ["--site", self.name, "--region", self.plan.region, "--backend", self.plan.backend, "--title", self.plan.title]
+        if self.listens:
+            options += ["--listen", f"tcp://127.0.0.1:{ports[0]}", "--bulk-listen", f"tcp://127.0.0.1:{ports[1]}"]
         options += ["--currency", "CNY", "--legal-name", self.plan.owner, "--pretend"]
         for pool in self.plan.pool_options():
             options += ["--pool", pool]
         made = self.hansa("init", self.folder, *options)
         if made.code != 0:
             raise DemoError(f"hansa init {self.name} failed: {made.err}")
-        self.configure("", f'enrol_listen = "tcp://127.0.0.1:{ports[2]}"')
+        if self.listens:
+            self.configure("", f'enrol_listen = "tcp://127.0.0.1:{ports[2]}"')
         if self.plan.carbon_g_per_kwh:
             self.configure("billing", f"carbon_g_per_kwh = {self.plan.carbon_g_per_kwh}")
 
@@ -96,7 +107,7 @@ class Site:
         return tomllib.loads(table)["peer"][0]["identity_key"]
 
     def start(self):
-        blind = without_sight_of(self.folder.parent / "users")
+        blind = [] if self.sees_users else without_sight_of(self.folder.parent / "users")
         with open(self.folder / "log", "ab") as log:
             self.process = subprocess.Popen([*blind, self.programs / "hansad", "--config", self.config], stdout=log,
                                             stderr=log, stdin=subprocess.DEVNULL, start_new_session=True)
@@ -105,6 +116,15 @@ class Site:
     def stop(self):
         self.process.terminate()
         self.process.wait()
+
+    def kill(self):
+        self.process.kill()
+        self.process.wait()
+
+    def open_ports(self):
+        """The TCP ports on which the daemon listens."""
+        own = sockets_of(self.process.pid)
+        return [port for name, port, _, is_listening in tcp_sockets() if is_listening and name in own]
 
     def is_ready(self):
         if self.process.poll() is not None:
@@ -129,34 +149,37 @@ class Federation:
         self.folder = Path(tempfile.mkdtemp(prefix=PREFIX))
         self.folder.chmod(0o755)  # jobs run as another user when this is root
         self.programs = programs
-        self.sites = {plan.name: Site(plan, self.folder / plan.name, programs) for plan in scenario.sites}
+        self.sites = {}
+        for plan in scenario.sites:
+            self.add(plan)
+
+    def add(self, plan):
+        self.sites[plan.name] = Site(plan, self.folder / plan.name, self.programs)
+        return self.sites[plan.name]
 
     def make(self):
         ports = free_ports(3 * len(self.sites))
         for i, site in enumerate(self.sites.values()):
             site.make(ports[3 * i:3 * i + 3])
 
-    def join(self, names):
-        """The first of all sites founds the federation; the others of `names` join by one line each."""
-        founder = next(iter(self.sites.values()))
-        for name in names:
-            if name == founder.name:
-                founder.must("federation", "create", "suzhou")
-            else:
-                self.sites[name].must("join", founder.must("invite", "--site", name, "--quiet"))
+    def found(self, title, members):
+        """The first site founds the federation; the others join by one line each."""
+        founder, *others = members
+        founder.must("federation", "create", title)
+        for site in others:
+            site.must("join", founder.must("invite", "--site", site.name, "--quiet"))
 
     def running(self):
         return [site for site in self.sites.values() if site.process]
 
-    def open(self, names, wait, join=None, apart=False):
-        """Starts these sites; returns when all members see each other. With `apart`, they are a federation of their own."""
-        for name in names:
-            self.sites[name].start()
-        members = [site for site in self.running() if site.name in names or not apart]
-        wanted = {site.name for site in members}
-        wait(READY_S, lambda: all(site.is_ready() for site in self.running()), "every daemon to be ready")
-        (join or self.join)(names)
-        wait(READY_S, lambda: all(site.sees() >= wanted for site in members), "all sites to see each other")
+    def open(self, names, wait, title="suzhou"):
+        """Starts these sites as one federation, and returns when they all see each other."""
+        members = [self.sites[name] for name in names]
+        for site in members:
+            site.start()
+        wait(READY_S, lambda: all(site.is_ready() for site in members), "every daemon to be ready")
+        self.found(title, members)
+        wait(READY_S, lambda: all(site.sees() >= set(names) for site in members), "all sites to see each other")
 
     def end(self):
         """Ends the daemons, then what they left running, then the folder."""

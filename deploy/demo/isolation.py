@@ -1,5 +1,4 @@
 """What this machine can't give to guests, as a running site has found out. The demos go on without it, and say so once."""
-from command import PATIENCE_S, DemoError, get
 from federation import Site
 
 NO_SANDBOX = ("Note: guests have no sandbox here, since this machine does not let this user create namespaces, as in a container.\n"
@@ -8,19 +7,13 @@ NO_NETWORK = ("Note: guests have no network here, since slirp4netns is missing o
               "The jobs of the demo need none. See docs/operators/isolation.md.")
 
 
-def ask(site: Site, target: str) -> dict:
-    if answer := get(site.socket, target, PATIENCE_S):
-        return answer
-    raise DemoError(f"{site.name} does not answer: {site.last_words()}")
-
-
 def has_sandbox(site: Site) -> bool:
-    return any(each["self"] and "hansa:sandbox" in each.get("isolation", []) for each in ask(site, "/v1/sites")["sites"])
+    return any(each["self"] and "hansa:sandbox" in each.get("isolation", []) for each in site.ask("/v1/sites")["sites"])
 
 
 def note_on_guests(site: Site) -> str:
     """Empty on a machine that lacks nothing. `site` runs its jobs as processes."""
     if not has_sandbox(site):
         return NO_SANDBOX
-    gaps = {gap["code"] for gap in ask(site, "/v1/status")["not_enforced"]}
+    gaps = {gap["code"] for gap in site.ask("/v1/status")["not_enforced"]}
     return NO_NETWORK if "gap_outbound" in gaps else ""

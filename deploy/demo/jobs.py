@@ -1,122 +1,80 @@
 """The demo's jobs: what is submitted where, how it should end, and what its output files have to show."""
 import random
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from pathlib import Path
 
 import checks
 
-FRAMES = 24
-ARCHIVES = 3
+FRAMES = 12
 MONTHS = 12
-EPOCHS = 12
-HERE = Path(__file__).parent / "workloads"
+EPOCHS = 7
+WORKLOADS = Path(__file__).parent / "workloads"
 
 
 @dataclass
 class Job:
-    title: str
+    name: str
     origin: str
-    options: list
-    folder: Path                   # where the user stands when submitting
-    check: object                  # check(folder of results) -> one line on what was found, or raises CheckFailed
+    options: list[str]
+    folder: Path  # where the user stands when submitting
+    check: Callable[[Path], str]  # takes the folder of results, and says what it found or raises CheckFailed
     ends: str = "COMPLETED"
-    tasks: int = 1
-    array: bool = False
-    hosts: set = field(default_factory=set)  # where it must have run; empty: wherever
+    tasks: int = 1  # more for an array
+    hosts: set[str] = field(default_factory=set)  # where it must have run; empty: wherever
+    is_in_place: bool = False  # submitted with sbatch, so its results appear in `folder`
     id: str = ""
-    verdict: str = ""              # what was found in its outputs
-    trouble: list = field(default_factory=list)
-    judged: bool = False           # its end and its outputs were looked at
 
     @property
-    def name(self):
-        return self.options[self.options.index("--name") + 1]
+    def label(self) -> str:
+        return self.name if self.tasks == 1 else f"{self.name} ({self.tasks} tasks)"
 
 
-def resources(*words):
-    return ["--time", "30m", *words]
-
-
-def copied(folder: Path, *names):
-    """A user's folder with these programs in it: exactly what travels with the job."""
-    folder.mkdir(parents=True)
-    for name in names:
-        (folder / name).write_text((HERE / name).read_text())
-    return folder
+def request(name: str, *words: str) -> list[str]:
+    """The options of a job that runs in a copy of its folder, for 30 minutes unless `words` give a time."""
+    return ["--name", name, *([] if "--time" in words else ["--time", "30m"]), *words, "--workdir", "."]
 
 
 class Jobs:
-    """Makes the users' folders under `desk` and the jobs from them."""
+    """Makes the users' folders in `users`, and the jobs from them."""
 
-    def __init__(self, desk: Path):
-        self.desk = desk
+    def __init__(self, users: Path) -> None:
+        self.users = users
 
-    def service(self, origin, owner, *words):
-        folder = self.desk / f"{owner}-{origin}"
-        copied(folder, "serve.py", "digits.py")
-        return Job(f"{owner}: service", origin,
-                   [*resources("--name", owner, "--sites", origin, *words), "--workdir", ".", "--output",
-                    "served.json", "--", "python3", "serve.py"],
-                   folder, checks.service, ends="CANCELLED", hosts={origin})
+    def folder_with(self, name: str, *programs: str) -> Path:
+        """A user's folder with these programs in it: exactly what travels with the job."""
+        folder = self.users / name
+        folder.mkdir(parents=True)
+        for program in programs:
+            (folder / program).write_text((WORKLOADS / program).read_text())
+        return folder
 
-    def render(self, origin):
-        folder = copied(self.desk / "film", "frame.py")
-        return Job("Chuangyiyun: render frames", origin,
-                   [*resources("--name", "render", "--array", f"0-{FRAMES - 1}%8", "--cpus", "32"), "--workdir", ".",
-                    "--output", "*.png", "--wrap",
-                    f"python3 frame.py $HANSA_ARRAY_TASK_ID {FRAMES} $(printf frame%03d.png $HANSA_ARRAY_TASK_ID)"],
-                   folder, lambda results: checks.frames(results, FRAMES), tasks=FRAMES, array=True)
+    def filler(self, origin: str, *words: str) -> Job:
+        """It occupies machines of its own site until it is cancelled."""
+        return Job("filler", origin, [*request("filler", "--sites", origin, *words), "--", "sleep", "1d"],
+                   self.folder_with(f"filler-{origin}"), lambda _: "", ends="CANCELLED", hosts={origin})
 
-    def assemble(self, origin, frames):
-        folder = copied(self.desk / "cut", "assemble.py")
-        for frame in frames:
-            (folder / frame.name).write_bytes(frame.read_bytes())
-        return Job("Chuangyiyun: join frames", origin,
-                   [*resources("--name", "film"), "--input", "assemble.py", "--input", "frame*.png", "--output",
-                    "film.png", "--wrap", "python3 assemble.py film.png frame*.png"],
-                   folder, lambda results: checks.film(results, FRAMES))
+    def service(self, name: str, origin: str, *words: str, hosts: Iterable[str]) -> Job:
+        return Job(name, origin, [*request(name, *words), "--output", "served.json", "--", "python3", "serve.py"],
+                   self.folder_with(name, "serve.py", "digits.py"), checks.service, ends="CANCELLED", hosts=set(hosts))
 
-    def train(self, name, origin, *words, hosts=(), epochs=EPOCHS, ends="COMPLETED", pause_after=0):
-        folder = copied(self.desk / name, "train.py", "digits.py")
-        check = checks.training if ends == "COMPLETED" else checks.cut_short
-        return Job(f"{name}: training", origin,
-                   [*resources("--name", name, *words), "--workdir", ".", "--output", "*.json", "--", "python3",
-                    "train.py", str(epochs), "7", str(pause_after)],
-                   folder, check, ends=ends, hosts=set(hosts))
+    def train(self, name: str, origin: str, *words: str, hosts: Iterable[str] = ()) -> Job:
+        return Job(name, origin, [*request(name, *words), "--output", "*.json", "--", "python3", "train.py", str(EPOCHS), "7"],
+                   self.folder_with(name, "train.py", "digits.py"), checks.training, hosts=set(hosts))
 
-    def archive(self, origin):
-        folder = copied(self.desk / "records", "archive.py")
-        rng = random.Random(5)
-        (folder / "data").mkdir()
-        for number in range(ARCHIVES):
-            words = [rng.randbytes(6).hex() for _ in range(400)]
-            text = " ".join(rng.choice(words) for _ in range(60_000))
-            (folder / "data" / f"register{number}.txt").write_text(text)
-        return Job("city archive: compress", origin,
-                   [*resources("--name", "archive", "--array", f"0-{ARCHIVES - 1}", "--cpus", "8"), "--input",
-                    "archive.py", "--input", "data", "--output", "packed/*", "--wrap",
-                    "python3 archive.py $HANSA_ARRAY_TASK_ID"],
-                   folder, lambda results: checks.archives(results, folder / "data"), tasks=ARCHIVES, array=True)
+    def render(self, name: str, origin: str, *words: str) -> Job:
+        command = f"python3 frame.py $HANSA_ARRAY_TASK_ID {FRAMES} $(printf frame%03d.png $HANSA_ARRAY_TASK_ID)"
+        return Job(name, origin, [*request(name, "--array", f"0-{FRAMES - 1}", *words), "--output", "*.png", "--wrap", command],
+                   self.folder_with(name, "frame.py"), lambda results: checks.frames(results, FRAMES), tasks=FRAMES)
 
-    def books(self, origin):
-        folder = self.ledger("books")
-        return Job("small company: books", origin,
-                   [*resources("--name", "books", "--array", f"1-{MONTHS}", "--cpus", "64", "--prefer", "cheapest"),
-                    "--workdir", ".", "--output", "total-*.json", "--wrap", "python3 books.py $HANSA_ARRAY_TASK_ID"],
-                   folder, lambda results: checks.months(results, folder / "ledger.csv", MONTHS), tasks=MONTHS,
-                   array=True)
-
-    def year(self, origin, after):
-        folder = self.ledger("year")
-        return Job("small company: the year", origin,
-                   [*resources("--name", "year", "--dependency", f"afterok:{after}", "--prefer", "cheapest"),
-                    "--workdir", ".", "--output", "total-*.json", "--", "python3", "books.py", "year"],
+    def books(self, name: str, origin: str, *words: str) -> Job:
+        folder = self.ledger(name)
+        return Job(name, origin, [*request(name, *words), "--output", "total-*.json", "--", "python3", "books.py"],
                    folder, lambda results: checks.year(results, folder / "ledger.csv"))
 
-    def ledger(self, name):
-        folder = copied(self.desk / name, "books.py")
+    def ledger(self, name: str) -> Path:
+        folder = self.folder_with(name, "books.py")
         rng = random.Random(11)
-        rows = [f"{rng.randint(1, MONTHS)},{rng.randint(100, 900_000)},{rng.choice((6, 9, 13))}"
-                for _ in range(3000)]
+        rows = [f"{rng.randint(1, MONTHS)},{rng.randint(100, 900_000)},{rng.choice((6, 9, 13))}" for _ in range(3000)]
         (folder / "ledger.csv").write_text("\n".join(["month,fen,tax_percent", *rows]) + "\n")
         return folder

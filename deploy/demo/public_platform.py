@@ -16,11 +16,11 @@ sys.dont_write_bytecode = True
 
 from command import DemoError  # noqa: E402
 from federation import Federation, Site, free_ports  # noqa: E402
-from image_job import build_image, missing_tools  # noqa: E402
 from isolation import has_sandbox, note_on_guests  # noqa: E402
 from python_image import build_python_image  # noqa: E402
-from scenario import Scenario, load  # noqa: E402
+from scenario import Scenario, load_named  # noqa: E402
 from simulated_month import simulate_month  # noqa: E402
+from tool_image import build_image, missing_tools  # noqa: E402
 
 HERE = Path(__file__).resolve().parent
 HOME, HOSTS, NAMED_IN_PUBLIC = "wujiang", ("huqiu", "sjtu", "kunshan"), ("huqiu", "kunshan")
@@ -51,7 +51,7 @@ class Platform:
 
 def scenario() -> Scenario:
     """Four owners. The platform's own site keeps only its cores, so training runs at another owner's."""
-    suzhou = load(HERE.parent / "scenarios/suzhou/scenario.toml")
+    suzhou = load_named("suzhou")
     plans = {plan.name: plan for plan in suzhou.sites}
     home = replace(plans[HOME], pools=[pool for pool in plans[HOME].pools if "model" not in pool])
     return replace(suzhou, sites=[home, *(plans[name] for name in HOSTS)])

@@ -10,7 +10,6 @@ class SitePlan:
     owner: str
     region: str
     pools: list = field(default_factory=list)
-    opens_later: bool = False
     backend: str = "process"
     title: str = ""
     rtt_ms: float = 0
@@ -31,8 +30,12 @@ class Scenario:
 def load(path: Path) -> Scenario:
     with open(path, "rb") as file:
         data = tomllib.load(file)
-    sites = [SitePlan(site["name"], site["owner"], site["region"], site["pool"], site.get("opens_later", False),
+    sites = [SitePlan(site["name"], site["owner"], site["region"], site["pool"],
                       title=site.get("title", ""), rtt_ms=site["rtt_ms"], carbon_g_per_kwh=site["carbon_g_per_kwh"])
              for site in ({**data, "title": "", **own} for own in data["site"])]
     before = load(path.parent / data["extends"]).sites if "extends" in data else []
     return Scenario(data["title"], data["source"], before + sites)
+
+
+def load_named(name: str) -> Scenario:
+    return load(Path(__file__).resolve().parents[1] / "scenarios" / name / "scenario.toml")

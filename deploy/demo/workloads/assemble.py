@@ -2,6 +2,7 @@
 
 usage: assemble.py FILE FRAME…  (in the order of their names)
 """
+import os
 import struct
 import sys
 import zlib
@@ -49,7 +50,7 @@ def animation_of(frames):
 
 def main():
     frames = []
-    for name in sorted(sys.argv[2:]):
+    for name in sorted(sys.argv[2:], key=os.path.basename):
         with open(name, "rb") as file:
             frames.append(file.read())
     with open(sys.argv[1], "wb") as out:

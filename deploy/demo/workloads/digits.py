@@ -40,11 +40,11 @@ def dot(a, b):
 class Network:
     """63 inputs, one hidden layer of tanh, softmax over ten digits."""
 
-    def __init__(self, seed, first=None, second=None):
+    def __init__(self, seed):
         rng = random.Random(seed)
         inputs = FIELD_WIDTH * FIELD_HEIGHT + 1
-        self.first = first or [[rng.gauss(0, 0.1) for _ in range(inputs)] for _ in range(HIDDEN)]
-        self.second = second or [[rng.gauss(0, 0.1) for _ in range(HIDDEN + 1)] for _ in range(10)]
+        self.first = [[rng.gauss(0, 0.1) for _ in range(inputs)] for _ in range(HIDDEN)]
+        self.second = [[rng.gauss(0, 0.1) for _ in range(HIDDEN + 1)] for _ in range(10)]
 
     def forward(self, field):
         hidden = [math.tanh(dot(row, field) + row[-1]) for row in self.first]
