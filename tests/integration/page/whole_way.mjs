@@ -108,7 +108,7 @@ function computing(company, look) {
   return {
     async "a folder becomes a data set"() {
       await navigate("数据集");
-      await page.getByLabel("选择文件夹").setInputFiles(world.sample);
+      await page.getByLabel("选择目录").setInputFiles(world.sample);
       await fill("数据集名称", company.dataset);
       await press("开始上传");
       await sees(company.dataset, "td");

@@ -80,7 +80,7 @@ await run({
     await api(`organisations/${id}/top-ups`, { amount: "500", reference: id });
     await page.reload();
     await navigate(say("Data sets", "数据集"));
-    await page.getByLabel(say("Choose a folder", "选择文件夹")).setInputFiles(world.parts);
+    await page.getByLabel(say("Choose a folder", "选择目录")).setInputFiles(world.parts);
     await press(say("Upload", "开始上传"));
     await sees("parts", "td");
   },
@@ -145,7 +145,7 @@ await run({
     await page.getByRole("row").getByRole("link", { name: "parts" }).waitFor();
     await inspect(`machine-screen-${world.language}`);
     await page.getByRole("row").getByRole("link", { name: "parts" }).click();
-    assert.match(readFileSync(await downloaded(say("Download this folder", "下载此文件夹")), "latin1"), /^line-1\.csv\0[^]*scrap/);
+    assert.match(readFileSync(await downloaded(say("Download this folder", "下载此目录")), "latin1"), /^line-1\.csv\0[^]*scrap/);
     await confirm(say("Share as a data set", "共享为数据集"), { [say("Name", "名称")]: "shared" });
     await sees(say("The data set shared is ready", "数据集 shared 已就绪"));
     await confirm(say("Delete", "删除"));

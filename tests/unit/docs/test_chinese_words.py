@@ -39,6 +39,9 @@ class ChineseWords(unittest.TestCase):
     def test_the_manual_has_one_word_for_each_thing(self):
         self.expect_the_chosen_words(MANUAL)
 
+    def test_the_product_has_one_word_for_each_thing(self):
+        self.expect_the_chosen_words(PRODUCT)
+
     def test_operators_pages_quote_messages_that_the_product_has(self):
         product = "".join(text for _, text in texts(PRODUCT))
         self.assertEqual([(str(name), quoted) for name, text in texts(["docs/zh/operators/*.md"])

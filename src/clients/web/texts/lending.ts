@@ -5,7 +5,7 @@ export default {
   firmOnly: ["No: the job keeps its machines", "否：作业一直占用机器"],
   anyNotice: ["Yes, for a lower price", "是，价格更低"],
   leastNotice: ["Yes, with a notice of at least {0}", "是，至少提前 {0} 通知"],
-  checkpointFolder: ["Folder for checkpoints (it survives a dead node)", "检查点文件夹（节点故障后仍会保留）"],
+  checkpointFolder: ["Folder for checkpoints (it survives a dead node)", "检查点目录（节点故障后仍会保留）"],
   latestFiles: ["The job has not ended. These files have come home so far.", "作业尚未结束。以下是目前已传回的文件。"],
   loanTerms: ["notice {0}, least run {1}", "提前 {0} 通知，至少运行 {1}"],
   firmFromNow: ["No longer: three runs left no new checkpoint", "不再可收回：连续三次运行没有留下新的检查点"],

@@ -23,10 +23,10 @@ export default {
   formWishes: ["Options", "其他设置"],
   formPrice: ["Your order", "费用确认"],
   formStart: ["{0}, start: {1}", "{0}，预计开始：{1}"],
-  addFolder: ["Add a folder", "上传代码文件夹"],
+  addFolder: ["Add a folder", "上传代码目录"],
   addFolderHelp: [
     "The job starts in this folder; another one replaces it. What the job writes or changes there comes back as its results.",
-    "作业在此文件夹中运行，新生成或修改的文件会作为结果返回。再次上传会替换原文件夹。",
+    "作业在此目录中运行，新生成或修改的文件会作为结果返回。再次上传会替换原目录。",
   ],
   folderTooLarge: [
     "A job takes up to {0} files with {1} in all. Upload larger data as a data set.",
@@ -106,6 +106,6 @@ export default {
   hostFiles: ["Fetch from the host", "从运行站点取回文件"],
   hostFilesHelp: [
     "The job's folder as it is now. Its host keeps it for some days after the end, less if its disk runs low.",
-    "这是作业文件夹的当前内容。作业结束后运行站点会保留数天，磁盘不足时会提前清理。",
+    "这是作业目录的当前内容。作业结束后运行站点会保留数天，磁盘不足时会提前清理。",
   ],
 } satisfies Texts;

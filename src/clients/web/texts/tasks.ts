@@ -86,12 +86,12 @@ export default {
 
   datasets: ["Data sets", "数据集"],
   datasetsKept: ["Stored data sets", "已保存的数据集"],
-  datasetsOwn: ["Upload a folder once, and use it in any job.", "文件夹只需上传一次，即可在各个作业中使用。"],
+  datasetsOwn: ["Upload a folder once, and use it in any job.", "目录只需上传一次，即可在各个作业中使用。"],
   datasetsShared: [
     "Upload a folder once, and all members of your organisation can use it in their jobs.",
-    "文件夹只需上传一次，本企业的所有成员都可在作业中使用。",
+    "目录只需上传一次，本企业的所有成员都可在作业中使用。",
   ],
-  noDatasets: ["There is no data set yet. Upload a folder above.", "还没有数据集，请先在上方上传文件夹。"],
+  noDatasets: ["There is no data set yet. Upload a folder above.", "还没有数据集，请先在上方上传目录。"],
   datasetChoice: ["{0} (version {1}, {2})", "{0}（第 {1} 版，{2}）"],
   datasetPath: ["The job finds its files in {0}.", "作业可通过 {0} 读取其中的文件。"],
   datasetName: ["Name of the data set", "数据集名称"],
@@ -104,7 +104,7 @@ export default {
     "已有同名数据集，本次上传将保存为它的新版本。",
   ],
   datasetVersion: ["Version", "版本"],
-  datasetEntries: ["Files and folders", "文件和文件夹数"],
+  datasetEntries: ["Files and folders", "文件和目录数"],
   datasetAdded: ["Uploaded", "上传时间"],
   datasetRemove: ["Remove", "删除"],
   confirmDatasetRemove: ["Remove version {1} of {0}?", "确定删除 {0} 的第 {1} 版吗？"],
@@ -116,9 +116,9 @@ export default {
   quotaUsed: ["{0} of {1} used", "已用 {0}，共 {1}"],
 
   uploadData: ["Upload data", "上传数据"],
-  chooseFolder: ["Choose a folder", "选择文件夹"],
+  chooseFolder: ["Choose a folder", "选择目录"],
   chooseFiles: ["Choose single files", "选择零散文件"],
-  folderEmpty: ["That folder has no files. Choose another.", "该文件夹中没有文件，请重新选择。"],
+  folderEmpty: ["That folder has no files. Choose another.", "该目录中没有文件，请重新选择。"],
   filesChosen: ["Files: {0}, with {1} in all", "已选择 {0} 个文件，共 {1}"],
   uploadStart: ["Upload", "开始上传"],
   uploadPause: ["Pause", "暂停"],
@@ -137,7 +137,7 @@ export default {
     "{0} is unfinished. The {1} that arrived are kept for a day.",
     "{0} 尚未传完，已上传的 {1} 将保留一天。",
   ],
-  uploadContinue: ["Choose it again to go on", "重选原文件夹续传"],
+  uploadContinue: ["Choose it again to go on", "重选原目录续传"],
   uploadDiscard: ["Discard", "放弃上传"],
   confirmUploadDiscard: ["Discard the unfinished upload of {0}?", "确定放弃上传 {0}，并删除已上传的部分吗？"],
   uploadTooLarge: [
@@ -146,7 +146,7 @@ export default {
   ],
   uploadUnreadable: [
     "A file has changed or can't be read. Go back and choose the folder again; what has arrived is kept.",
-    "有文件已被改动或无法读取。请返回并重新选择文件夹，已上传的部分会保留。",
+    "有文件已被改动或无法读取。请返回并重新选择目录，已上传的部分会保留。",
   ],
   uploadDisturbed: [
     "The site keeps lacking some of these files. Somebody else may be uploading under this name: choose another.",
