@@ -126,7 +126,8 @@ Json site_json(const SiteView& site) {
     } else if (label == isolates_label || label == sandbox_label || label == separate_network_label ||
                label.starts_with(denial_prefix)) {
       view["isolation"].push_back(label);
-    } else if (label == misses_label || label == systems_label || label == user_mounts_label) {
+    } else if (label == misses_label || label == systems_label || label == user_mounts_label ||
+               label == system_packages_label) {
       view["abilities"].push_back(label);
     } else if (!label.starts_with(ability_prefix)) {
       view["labels"].push_back(label);

@@ -74,10 +74,10 @@ class MachineLife(MachineSites):
 
     def test_its_user_is_root_in_the_image_and_a_failed_setup_line_does_not_end_it(self):
         ana = self.customer("Tea")
-        setup = "echo started >>~/starts; adduser -D -H guest; chown guest:guest /etc/apt; exit 3"
+        setup = "echo started >>~/starts; cp /etc/passwd /etc/new; echo guest:x:100:101::/: >>/etc/new; mv /etc/new /etc/passwd; exit 3"
         job = self.started(ana, "create", "dev", "--setup", setup)
         self.logged(ana, job, "the setup line failed: exit code 3")
-        look = "addgroup ssh; chown :ssh /etc/apt; su guest -c 'id -u'; grep -c . /etc/passwd; cat /etc/apt/apt.conf.d/*"
+        look = "chown guest:101 /etc/apt && id -u; grep -c . /etc/passwd; cat /etc/apt/apt.conf.d/*"
         self.assertEqual(self.inside(ana, job, look).split("\n"), ["0", "2", 'APT::Sandbox::User "root";'])
         again = self.started(ana, "start", "dev", "--restart")
         self.logged(ana, again, "the setup line failed")
@@ -98,7 +98,7 @@ class MachineLife(MachineSites):
         self.assertAlmostEqual(ana.json(f"/v1/jobs/{job}/use")["disk_limit_bytes"] >> 20, 110, delta=20)
         huge = ana.json("/v1/machines/huge/start", {"options": {"disk": "900T"}})["job"]["id"]
         self.addCleanup(ana.hansa, "machine", "stop", "huge")
-        wait_until(lambda: "it asks for 900 TiB of disk space" in ana.hansa("why", huge).stdout, "its user is told")
+        wait_until(lambda: "it asks for 921600 GiB of disk space" in ana.hansa("why", huge).stdout, "its user is told")
         self.assertIn("--disk", ana.hansa("machine", "create", "typo", "--disk", "large").stderr)
 
     def test_a_broken_jupyter_is_told_with_its_last_words_and_so_is_its_repair(self):

@@ -37,7 +37,7 @@ function paste(text) {
 }
 
 async function type(line, answer) {
-  await terminalShows(/\$\s*$/);
+  await terminalShows(/[$#]\s*$/);
   await (line.includes("\n") ? paste(line) : tab.keyboard.insertText(line));
   await tab.keyboard.press("Enter");
   await terminalShows(answer);

@@ -72,8 +72,8 @@ function FormerFiles({ machine }: { machine: Machine }) {
 
 function SystemPackages({ hasImage, site }: { hasImage: boolean; site?: string }) {
   if (!hasImage) return <small>{t("machinePackagesNeedImage")}</small>;
-  const labels = state.sites.get(site ?? "")?.labels;
-  if (!labels || labels.includes("hansa:system-packages")) return <small>{t("machinePackagesWork")}</small>;
+  const host = state.sites.get(site ?? "");
+  if (!host || host.abilities?.includes("hansa:system-packages")) return <small>{t("machinePackagesWork")}</small>;
   return <p class="band warning">{t("machinePackagesRefused", siteName(site!))}</p>;
 }
 
