@@ -19,7 +19,7 @@ from federation import Federation, Site, free_ports  # noqa: E402
 from isolation import has_sandbox, note_on_guests  # noqa: E402
 from python_image import build_python_image  # noqa: E402
 from scenario import Scenario, load_named  # noqa: E402
-from simulated_month import simulate_month  # noqa: E402
+from simulated_month import region_titles_line, simulate_month  # noqa: E402
 from tool_image import build_image, missing_tools  # noqa: E402
 
 HERE = Path(__file__).resolve().parent
@@ -119,6 +119,7 @@ def start(federation: Federation, with_month: bool) -> Platform:
         sites[name].configure("", 'labels = ["public=yes"]')
     write_sample(folder / "parts")
     if with_month:
+        home.configure("", region_titles_line())
         simulate_month(home.programs, folder / "month", home.folder / "state")
     federation.open(list(sites), wait)
     if note := note_on_guests(home):

@@ -14,6 +14,9 @@ HOUR_S, DAY_S = 3_600, 86_400
 MONTH_S = 31 * DAY_S
 CARDS_PER_NODE = 8
 REGIONS = {"cn/east/suzhou": 15, "cn/east/wuxi": 5, "cn/east/shanghai": 5, "cn/west/guizhou": 5, "cn/west/gansu": 5}
+REGION_TITLES = {"cn/east": ("East China", "东部"), "cn/west": ("West China", "西部"), "cn": ("China", "全国"),
+                 "cn/east/suzhou": ("Suzhou", "苏州"), "cn/east/wuxi": ("Wuxi", "无锡"), "cn/east/shanghai": ("Shanghai", "上海"),
+                 "cn/west/guizhou": ("Guizhou", "贵州"), "cn/west/gansu": ("Gansu", "甘肃")}
 WEST_PRICE_FACTOR = 0.65
 JOB_NODES, JOB_HOURS = 4, (8, 36)
 
@@ -89,6 +92,12 @@ def write_scenario(folder: Path, regions: dict[str, int]) -> None:
     folder.mkdir()
     (folder / "sites.toml").write_text('currency = "CNY"\n' + "".join(centre.as_toml() for centre in centres))
     (folder / "jobs.csv").write_text("\n".join(["site,submit_s,run_s,limit_s,gpus,models", *jobs, ""]))
+
+
+def region_titles_line() -> str:
+    """The key of hansad.toml that gives the month's regions their titles."""
+    titles = ", ".join(f'"{region}" = {{ en = "{en}", zh = "{zh}" }}' for region, (en, zh) in REGION_TITLES.items())
+    return f"region_titles = {{ {titles} }}"
 
 
 def simulate_month(programs: Path, folder: Path, state: Path) -> None:

@@ -328,6 +328,7 @@ PageAccess Daemon::Parts::open_page() {
           .path = config.state + "/" + history::file_name,
           .site = config.site,
           .utc_offset_minutes = config.billing.utc_offset_minutes,
+          .region_titles = config.region_titles,
           .clock = [this] { return clock.now().wall; },
           .list_sites = std::bind_front(AskController(ControllerClient(addresses)), Caller{}, ListSites{})},
       *store->charges(), *runtime);
@@ -343,6 +344,7 @@ PageAccess Daemon::Parts::open_page() {
           .front = front_page_of(config),
           .faces_public = config.platform.enabled || config.platform.front_page,
           .apps_domain = config.apps_domain,
+          .region_titles = config.region_titles,
           .run_of =
               [this](const JobName& name) {
                 const auto id = directory->resolve(name);

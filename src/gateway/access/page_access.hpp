@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "hansa/types/api.hpp"
+#include "src/base/text/region_titles.hpp"
 #include "src/site/history/question.hpp"
 
 namespace hansa {
@@ -37,6 +38,7 @@ struct PageAccess {
   std::string sign_outs_file = {};   // empty: sign-outs are kept in memory only
   std::function<void(const SignOut&)> on_sign_out = [](const SignOut&) {};
   std::string apps_domain = {};
+  RegionTitles region_titles = {};
   std::function<std::optional<RunKey>(const JobName&)> run_of = {};  // a job's latest run; never blocks
   std::function<Result<std::string>(const history::Question&)> capacity_report = {};
   std::function<std::string(bool with_money)> capacity_metrics = [](bool) { return std::string(); };  // never blocks

@@ -81,8 +81,10 @@ bool sees_spending(const Caller& caller) {
 }  // namespace
 
 void list_sites(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
-  const auto render = [is_customer = is_platform_user(request.caller.user)](const SiteList& list) {
+  const auto render = [is_customer = is_platform_user(request.caller.user),
+                       titles = context.page.region_titles](const SiteList& list) {
     auto shown = site_list_json(list);
+    if (!titles.empty()) shown["region_titles"] = titles;
     if (is_customer) {
       for (auto& site : shown["sites"]) site.erase("contact");
     }

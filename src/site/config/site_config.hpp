@@ -23,6 +23,7 @@
 #include "protocol/wire/versions.hpp"
 #include "src/backends/registry.hpp"
 #include "src/base/keys/site_keys.hpp"
+#include "src/base/text/region_titles.hpp"
 #include "src/site/config/backup_config.hpp"
 #include "src/site/config/platform_config.hpp"
 #include "src/site/config/volumes_config.hpp"
@@ -167,6 +168,7 @@ struct SiteConfig {
   std::string title;
   std::string contact;
   std::string region;
+  RegionTitles region_titles;
   std::vector<std::string> labels;
 
   std::string listen;       // control lane; empty: dials out only

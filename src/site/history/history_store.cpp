@@ -3,6 +3,8 @@
 #include <sqlite3.h>
 #include <sys/stat.h>
 
+#include <algorithm>
+
 #include "messages/history.hpp"
 #include "messages/site_files.hpp"
 
@@ -21,6 +23,18 @@ CREATE TRIGGER drop_sums AFTER DELETE ON steps
 CREATE TABLE marks (name TEXT PRIMARY KEY);
 PRAGMA user_version = 1;
 COMMIT;
+)sql";
+
+// A table of its own, so that release 0.5.0 can still use the file. The trigger prunes it under that release too.
+constexpr const char* shortages_schema = R"sql(
+CREATE TABLE IF NOT EXISTS shortages (step_s INTEGER, start_s INTEGER, series INTEGER, seconds REAL, peak REAL,
+                                      PRIMARY KEY (step_s, start_s, series)) WITHOUT ROWID;
+CREATE TRIGGER IF NOT EXISTS drop_shortages AFTER DELETE ON steps
+  BEGIN DELETE FROM shortages WHERE step_s = old.step_s AND start_s = old.start_s; END;
+)sql";
+
+constexpr const char* add_to_shortages = R"sql(
+INSERT INTO shortages VALUES (?1, ?2, ?3, ?4, ?5) ON CONFLICT DO UPDATE SET seconds = seconds + ?4, peak = max(peak, ?5)
 )sql";
 
 constexpr const char* add_to_sums = R"sql(
@@ -53,6 +67,7 @@ Result<HistoryStore> HistoryStore::create_simulated(const std::string& path, std
 
 int HistoryStore::load() {
   if (const int code = database_.number("PRAGMA user_version") == 0 ? database_.execute(schema) : 0) return code;
+  if (const int code = database_.execute(shortages_schema)) return code;
   sqlite::Statement rows;
   if (const int code = database_.prepare("SELECT site, region, model, currency FROM series ORDER BY id", rows))
     return code;
@@ -70,22 +85,38 @@ std::size_t HistoryStore::enter(const Series& series) {
 }
 
 // Returns the series' index. Models without units get at most half of a site's series, as users can invent any number.
-std::size_t HistoryStore::place_of(const Series& series, const Figures& figures) {
-  const std::size_t series_max = series.is_of_other_region() ? 4'096 : 256;
+std::size_t HistoryStore::place_of(const Series& series, bool has_units) {
+  const std::size_t series_max = series.is_of_other_region() || series.site == within_a_region ? 4'096 : 256;
   if (const auto known = places_.find(series); known != places_.end()) return known->second;
-  if (series_of_site_[series.site] < (figures.units > 0 ? series_max : series_max / 2)) return enter(series);
+  if (series_of_site_[series.site] < (has_units ? series_max : series_max / 2)) return enter(series);
   const Series rest{.site = series.site, .model = std::string(series.model.empty() ? "" : other_model)};
   return places_.contains(rest) ? places_[rest] : enter(rest);
 }
 
+void HistoryStore::Step::add(const Step& other) {
+  for (const auto& [place, figures] : other.sums) sums[place].add(figures);
+  for (const auto& [place, more] : other.shortages) {
+    auto& shortage = shortages[place];
+    shortage = {shortage.seconds + more.seconds, std::max(shortage.peak, more.peak)};
+  }
+}
+
+// A shortage of the federation takes the series that its Figures::shortage has got.
+HistoryStore::Step HistoryStore::step_of(const Sample& sample, double seconds) {
+  Step step;
+  for (const auto& [series, figures] : sample) step.sums[place_of(series, figures.units > 0)].add(figures, seconds);
+  for (const auto& [series, missing] : missing_units(sample)) {
+    auto& shortage = step.shortages[place_of(series, missing.is_supplied && !series.site.empty())];
+    shortage = {shortage.seconds + seconds, shortage.peak + missing.count};
+  }
+  return step;
+}
+
 void HistoryStore::add(std::int64_t at_s, std::int64_t seconds, const Sample& sample) {
-  Sums sums;
-  for (const auto& [series, figures] : sample)
-    sums[place_of(series, figures)].add(figures, static_cast<double>(seconds));
+  const auto added = step_of(sample, static_cast<double>(seconds));
   for (const auto& resolution : resolutions) {
     auto& steps = unsaved_[resolution.step_s];
-    auto& step = steps[step_start(at_s, resolution.step_s, utc_offset_minutes_)];
-    for (const auto& [place, figures] : sums) step[place].add(figures);
+    steps[step_start(at_s, resolution.step_s, utc_offset_minutes_)].add(added);
     if (std::ssize(steps) > resolution.steps_kept()) steps.erase(steps.begin());
   }
 }
@@ -96,6 +127,7 @@ Status HistoryStore::save() {
   if (code == SQLITE_OK) code = save_series();
   for (const auto& resolution : resolutions) {
     if (code == SQLITE_OK) code = save_steps(resolution);
+    if (code == SQLITE_OK) code = save_shortages(resolution);
     if (code == SQLITE_OK) code = prune(resolution);
   }
   if (code == SQLITE_OK) code = database_.execute("COMMIT");
@@ -125,11 +157,23 @@ int HistoryStore::save_steps(const Resolution& resolution) {
   if (const int code = database_.prepare(add_to_sums, add_sum)) return code;
   for (const auto& step : unsaved_[resolution.step_s]) {
     if (const int code = add_step.run(resolution.step_s, step.first)) return code;
-    for (const auto& sum : step.second) {
+    for (const auto& sum : step.second.sums) {
       const auto write = [&](auto... figure) {
         return add_sum.run(resolution.step_s, step.first, std::uint64_t{sum.first}, (sum.second.*figure)...);
       };
       if (const int code = std::apply(write, all_figures)) return code;
+    }
+  }
+  return SQLITE_OK;
+}
+
+int HistoryStore::save_shortages(const Resolution& resolution) {
+  sqlite::Statement add_shortage;
+  if (const int code = database_.prepare(add_to_shortages, add_shortage)) return code;
+  for (const auto& [start_s, step] : unsaved_[resolution.step_s]) {
+    for (const auto& [place, each] : step.shortages) {
+      if (const int code = add_shortage.run(resolution.step_s, start_s, std::uint64_t{place}, each.seconds, each.peak))
+        return code;
     }
   }
   return SQLITE_OK;
@@ -160,6 +204,20 @@ Status HistoryStore::read(const Period& period, const std::function<void(std::in
   }
   if (rows.code() != SQLITE_OK) return failure(ReasonCode::site_file_not_read, rows.code());
   if (!step.empty()) take(start_s, step);
+  return success();
+}
+
+Status HistoryStore::read_shortages(const Period& period,
+                                    const std::function<void(std::int64_t, const Series&, const Shortage&)>& take) {
+  sqlite::Statement rows;
+  const auto* sql = "SELECT * FROM shortages WHERE step_s = ? AND start_s >= ? AND start_s < ?";
+  if (const int code = database_.prepare(sql, rows)) return failure(ReasonCode::site_file_not_read, code);
+  for (rows.query(period.step_s, period.from_s, period.until_s); rows.next();) {
+    const auto place = static_cast<std::size_t>(rows.integer(2));
+    if (place >= series_.size()) return failure(ReasonCode::site_file_not_read, SQLITE_CORRUPT);
+    take(rows.integer(1), series_[place], {rows.real(3), rows.real(4)});
+  }
+  if (rows.code() != SQLITE_OK) return failure(ReasonCode::site_file_not_read, rows.code());
   return success();
 }
 

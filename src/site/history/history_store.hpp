@@ -20,6 +20,13 @@ inline constexpr const char* file_name = "capacity.db";
 // Figures multiplied by seconds. The key is the index of their series in HistoryStore::series().
 using Sums = std::map<std::size_t, Figures>;
 
+// How long a model was short within one time step, and the most units that were missing at once.
+struct Shortage {
+  double seconds = 0;
+  double peak = 0;
+};
+using Shortages = std::map<std::size_t, Shortage>;  // by the same index
+
 class HistoryStore {
  public:
   // Creates the file if it is missing. All methods report a damaged file as an error of the kind `corrupt`.
@@ -31,6 +38,9 @@ class HistoryStore {
   Status save();
   // Calls `take` with each saved step of the period, the oldest first.
   Status read(const Period& period, const std::function<void(std::int64_t start_s, const Sums&)>& take);
+  // Calls `take` with each saved shortage of the period. Release 0.5.0 saved none, but only Figures::shortage.
+  Status read_shortages(const Period& period,
+                        const std::function<void(std::int64_t start_s, const Series&, const Shortage&)>& take);
   // Returns a consistent copy of the file's bytes, even while a daemon writes to it.
   Result<std::string> snapshot();
 
@@ -38,14 +48,23 @@ class HistoryStore {
   bool is_simulated() const { return is_simulated_; }
 
  private:
+  struct Step {
+    Sums sums;
+    Shortages shortages;
+
+    void add(const Step& other);
+  };
+
   HistoryStore(sqlite::Database database, std::string path, std::int32_t utc_offset_minutes)
       : database_(std::move(database)), path_(std::move(path)), utc_offset_minutes_(utc_offset_minutes) {}
 
   int load();
   std::size_t enter(const Series& series);
-  std::size_t place_of(const Series& series, const Figures& figures);
+  std::size_t place_of(const Series& series, bool has_units);
+  Step step_of(const Sample& sample, double seconds);
   int save_series();
   int save_steps(const Resolution& resolution);
+  int save_shortages(const Resolution& resolution);
   int prune(const Resolution& resolution);
   Error failure(ReasonId what, int code) const;
 
@@ -57,7 +76,7 @@ class HistoryStore {
   std::size_t series_saved_ = 0;
   std::map<Series, std::size_t> places_;
   std::map<std::string, std::size_t> series_of_site_;
-  std::map<std::int64_t, std::map<std::int64_t, Sums>> unsaved_;  // by the length and the start of their step
+  std::map<std::int64_t, std::map<std::int64_t, Step>> unsaved_;  // by the length and the start of their step
 };
 
 }  // namespace hansa::history

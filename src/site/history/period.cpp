@@ -63,6 +63,22 @@ std::int64_t step_for(Span span, std::int64_t now_s) {
   return day_s;
 }
 
+// The month that begins exactly at this time, if one does.
+std::optional<std::chrono::year_month> month_beginning(std::int64_t at_s, std::int64_t utc_offset_minutes) {
+  using namespace std::chrono;
+  const auto local_s = at_s + utc_offset_minutes * 60;
+  const year_month_day date{sys_days(days(local_s / day_s))};
+  return local_s % day_s == 0 && date.day() == day(1) ? std::optional(date.year() / date.month()) : std::nullopt;
+}
+
+std::int64_t seconds_to_compare(const Period& period) {
+  using std::chrono::sys_days;
+  const auto first = month_beginning(period.from_s, period.utc_offset_minutes);
+  const auto end = month_beginning(period.until_s, period.utc_offset_minutes);
+  if (!first || !end) return period.until_s - period.from_s;
+  return (sys_days(*first / 1) - sys_days((*first - (*end - *first)) / 1)).count() * day_s;
+}
+
 }  // namespace
 
 Result<Period> read_period(std::string_view since, std::string_view until, WallTime now,
@@ -83,6 +99,16 @@ Result<Period> read_period(std::string_view since, std::string_view until, WallT
                 .step_s = step_s,
                 .utc_offset_minutes = utc_offset_minutes,
                 .ends_now = until_s == now_s};
+}
+
+Period period_before(const Period& period, WallTime now) {
+  const auto length_s = seconds_to_compare(period);
+  const auto step_s = std::max(period.step_s, step_for({period.from_s - length_s, period.from_s}, now.unix_ms / 1'000));
+  const auto until_s = step_start(period.from_s, step_s, period.utc_offset_minutes);
+  return {.from_s = until_s - std::max<std::int64_t>(1, (length_s + step_s / 2) / step_s) * step_s,
+          .until_s = until_s,
+          .step_s = step_s,
+          .utc_offset_minutes = period.utc_offset_minutes};
 }
 
 }  // namespace hansa::history

@@ -80,15 +80,16 @@ void Recorder::note(const Status& outcome) {
 }
 
 Result<std::string> Recorder::answer(const Question& question) {
-  const auto period = read_period(question.since, question.until, options_.clock(), options_.utc_offset_minutes);
+  const auto now = options_.clock();
+  const auto period = read_period(question.since, question.until, now, options_.utc_offset_minutes);
   if (!period) return period.error();
   std::unique_lock lock(store_mutex_);
   if (store_) note(store_->save());
   if (auto opened = open_store(); !opened) return opened.error();
-  const auto report =
-      make_report(*store_, *period, question, question.sees_spending ? spending_.in(*period) : SpentAt{});
+  auto report = make_compared_report(*store_, *period, now, question, std::bind_front(&Spending::in, &spending_));
   lock.unlock();
   if (!report) return report.error();
+  report->region_titles = options_.region_titles;
   return question.wants_csv ? report_csv(*report) : report_json(*report);
 }
 

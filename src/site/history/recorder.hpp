@@ -10,6 +10,7 @@
 #include <string>
 
 #include "src/base/os/adapter.hpp"
+#include "src/base/text/region_titles.hpp"
 #include "src/site/history/history_store.hpp"
 #include "src/site/history/question.hpp"
 #include "src/site/history/spending.hpp"
@@ -20,6 +21,7 @@ struct RecorderOptions {
   std::string path;
   SiteName site;
   std::int32_t utc_offset_minutes = 0;
+  RegionTitles region_titles;
   std::function<WallTime()> clock;
   std::function<void(std::function<void(ApiReply)>)> list_sites;
 };

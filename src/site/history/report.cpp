@@ -1,5 +1,7 @@
 #include "src/site/history/report.hpp"
 
+#include <algorithm>
+
 namespace hansa::history {
 namespace {
 
@@ -14,7 +16,7 @@ bool is_asked_for(const Series& series, const Question& question) {
 class ReportMaker {
  public:
   ReportMaker(const std::vector<Series>& series, const Question& question, Report& report)
-      : series_(series), report_(report) {
+      : series_(series), region_(question.region), report_(report), is_in_period_(series.size()) {
     for (const auto& each : series) {
       const bool is_asked = is_asked_for(each, question);
       is_wanted_.push_back(is_asked && !each.is_of_other_region());
@@ -24,6 +26,7 @@ class ReportMaker {
 
   void add_step(std::int64_t start_s, const Sums& step) {
     for (const auto& [place, sums] : step) {
+      is_in_period_[place] = true;
       if (is_wanted_elsewhere_[place]) elsewhere_[series_[place]].add(sums);
     }
     auto sites = sites_in(step);
@@ -37,6 +40,27 @@ class ReportMaker {
       point.knows_waiting |= sums.tells_waiting > 0;
       if (!series.model.empty())
         point.models[series.model].add(sums, series.site.empty() ? 1 : per_second(sites[series.site]));
+    }
+  }
+
+  // Call it after add_step(), which counted the federation's shortages. A chosen region's own take their place. Those
+  // that release 0.5.0 recorded never come here, and so remain the federation's.
+  void add_shortage(std::int64_t start_s, const Series& series, const Shortage& shortage) {
+    const auto found = report_.points.find(start_s);
+    if (found == report_.points.end() || !found->second.models.contains(series.model)) return;
+    auto& point = found->second;
+    const bool is_chosen = series.region == region_ && series.site.empty() == region_.empty();
+    if (is_chosen) point.peak_missing[series.model] = shortage.peak;
+    if (!region_.empty() && (is_chosen || series.site.empty()))
+      point.models[series.model].shortage += is_chosen ? shortage.seconds : -shortage.seconds;
+  }
+
+  void add_choices() {
+    for (std::size_t place = 0; place < series_.size(); ++place) {
+      const auto& series = series_[place];
+      if (!is_in_period_[place] || series.is_of_other_region() || series.model.empty()) continue;
+      report_.region_choices.insert_range(regions_containing(series.region));
+      report_.model_choices.insert(series.model);
     }
   }
 
@@ -100,12 +124,15 @@ class ReportMaker {
     for (auto& [series, row] : report_.models) {
       row.knows_waiting |= point.knows_waiting;
       if (point.models.contains(series.model)) row.sums.shortage += point.models.at(series.model).shortage;
+      if (const auto peak = point.peak_missing.find(series.model); peak != point.peak_missing.end())
+        row.peak_missing = std::max(row.peak_missing, peak->second);
     }
   }
 
   const std::vector<Series>& series_;
+  const std::string& region_;
   Report& report_;
-  std::vector<bool> is_wanted_, is_wanted_elsewhere_;
+  std::vector<bool> is_in_period_, is_wanted_, is_wanted_elsewhere_;
   Sums whole_;
   std::map<Series, Figures> elsewhere_;  // the sums of other regions
 };
@@ -132,10 +159,26 @@ Result<Report> make_report(HistoryStore& store, const Period& period, const Ques
   Report report{.period = period, .is_simulated = store.is_simulated(), .hides_spending = !question.sees_spending};
   ReportMaker maker(store.series(), question, report);
   if (auto read = store.read(period, std::bind_front(&ReportMaker::add_step, &maker)); !read) return read.error();
+  if (auto read = store.read_shortages(period, std::bind_front(&ReportMaker::add_shortage, &maker)); !read)
+    return read.error();
   maker.add_rows();
+  maker.add_choices();
   if (question.sees_spending)
     report.spending = by_region(store.is_simulated() ? maker.use_at_list_prices() : spent,
                                 maker.series_with_those_of_period_last(), question);
+  return report;
+}
+
+Result<Report> make_compared_report(HistoryStore& store, const Period& period, WallTime now, const Question& question,
+                                    const std::function<SpentAt(const Period&)>& spent_in) {
+  const auto report_of = [&](const Period& each) {
+    return make_report(store, each, question, question.sees_spending ? spent_in(each) : SpentAt{});
+  };
+  auto report = report_of(period);
+  if (!report) return report;
+  auto previous = report_of(period_before(period, now));
+  if (!previous) return previous;
+  if (!previous->models.empty()) report->previous = std::make_shared<const Report>(std::move(*previous));
   return report;
 }
 

@@ -41,7 +41,14 @@ Json means_json(const Figures& means, double waiting_speed, bool knows_waiting) 
           {"pflops", figure(means.tflops / 1'000, knows_speed)},
           {"used_pflops", figure(means.used_tflops / 1'000, knows_speed && knows_use(means))},
           {"waiting_pflops", figure(waiting_speed / 1'000, knows_waiting && (waiting_speed > 0 || means.waiting == 0))},
-          {"short_hours", nullptr}};
+          {"short_hours", nullptr},
+          {"peak_missing", nullptr}};
+}
+
+// A shortage without a peak was recorded by release 0.5.0.
+void add_shortage(Json& shown, double seconds, double peak, bool is_known) {
+  shown["short_hours"] = figure(seconds / hour_s, is_known);
+  shown["peak_missing"] = figure(peak, is_known && (peak > 0 || seconds == 0));
 }
 
 Json row_json(const Report& report, const Series& series, const Row& row, double waiting_speed) {
@@ -76,7 +83,8 @@ Json points_json(const Report& report, const std::string& model) {
     }
     if (sum.units == 0 && sum.waiting == 0) continue;
     auto& shown = points.emplace_back(means_json(sum, waiting_speed, point.knows_waiting));
-    shown["short_hours"] = figure(sum.shortage / hour_s, !model.empty() && point.knows_waiting);
+    const double peak = point.peak_missing.contains(model) ? point.peak_missing.at(model) : 0;
+    add_shortage(shown, sum.shortage, peak, !model.empty() && point.knows_waiting);
     shown["at_ms"] = start_s * 1'000;
     shown["sites"] = point.sites;
   }
@@ -92,11 +100,8 @@ Json rows_json(const Report& report, const std::map<Series, Row>& rows) {
 
 Json models_json(const Report& report) {
   auto models = rows_json(report, report.models);
-  for (std::size_t i = 0; const auto& [series, row] : report.models) {
-    auto& shown = models[i++];
-    shown["short_hours"] = figure(row.sums.shortage / hour_s, row.knows_waiting);
-    shown["points"] = points_json(report, series.model);
-  }
+  for (std::size_t i = 0; const auto& [series, row] : report.models)
+    add_shortage(models[i++], row.sums.shortage, row.peak_missing, row.knows_waiting);
   return models;
 }
 
@@ -111,7 +116,6 @@ Json total_json(const Report& report) {
          {"used", "unavailable", "pflops", "used_pflops", "used_unit_hours", "unavailable_unit_hours"})
       total[unknown] = nullptr;
   }
-  total["points"] = points_json(report, "");
   return total;
 }
 
@@ -134,7 +138,7 @@ void add_spending(const Report& report, Json& shown) {
   shown["west_share"] = figure(ratio(west_hours, hours), hours > 0);
 }
 
-Json json_of(const Report& report) {
+Json sums_json(const Report& report) {
   Json shown{{"from_ms", report.period.from_s * 1'000},
              {"until_ms", report.period.until_s * 1'000},
              {"step_s", report.period.step_s},
@@ -146,6 +150,40 @@ Json json_of(const Report& report) {
   shown["total"] = total_json(report);
   shown["models"] = models_json(report);
   if (!report.other_regions.empty()) shown["other_regions"] = rows_json(report, report.other_regions);
+  return shown;
+}
+
+// `before` is null for a row that the period before lacks.
+void add_previous_figures(Json& row, const Json& before) {
+  for (const auto* field : {"units", "pflops", "utilisation", "waiting", "short_hours", "peak_missing", "seen"})
+    row[std::string("previous_") + field] = before.is_null() ? Json() : before.at(field);
+}
+
+void add_previous_rows(Json& rows, const Json& rows_before) {
+  const auto key_of = [](const Json& row) {
+    return Series{row.value("site", ""), row.value("region", ""), row.value("model", "")};
+  };
+  std::map<Series, Json> before;
+  for (const auto& row : rows_before) before[key_of(row)] = row;
+  for (auto& row : rows) add_previous_figures(row, before[key_of(row)]);
+}
+
+void add_previous(const Report& previous, Json& shown) {
+  const auto before = sums_json(previous);
+  add_previous_figures(shown["total"], before.at("total"));
+  for (const auto* list : {"models", "regions", "sites"}) add_previous_rows(shown[list], before.at(list));
+  std::map<std::string, double> costs;
+  for (const auto& [series, spent] : previous.spending) costs[series.currency] += spent.cost;
+  shown["previous_from_ms"] = before.at("from_ms");
+  shown["previous_until_ms"] = before.at("until_ms");
+  shown["previous_costs"] = Json::object();
+  for (const auto& [currency, cost] : costs) shown["previous_costs"][currency] = figure(cost);
+}
+
+Json json_of(const Report& report) {
+  auto shown = sums_json(report);
+  shown["total"]["points"] = points_json(report, "");
+  for (auto& model : shown["models"]) model["points"] = points_json(report, model["model"].get<std::string>());
   return shown;
 }
 
@@ -187,10 +225,39 @@ std::string csv_row(const Report& report, const char* kind, const Json& row) {
   return csv_line(fields);
 }
 
+// The columns are released, so new figures are new kinds of rows. This one has the missing units in `units`.
+std::string csv_peak_row(const Report& report, const Json& model) {
+  const auto& peak = model.at("peak_missing");
+  if (!peak.is_number() || peak == 0) return "";
+  for (const auto& point : model.at("points")) {
+    if (point.at("peak_missing") == peak)
+      return csv_row(report, "peak_missing",
+                     {{"model", model.at("model")}, {"units", peak}, {"at_ms", point.at("at_ms")}});
+  }
+  return "";
+}
+
+std::string csv_previous_rows(const Report& previous) {
+  const auto shown = sums_json(previous);
+  auto text = csv_row(previous, "previous_total", shown.at("total"));
+  for (const auto& [kind, list] : {std::pair("previous_model", "models"),
+                                   {"previous_region", "regions"},
+                                   {"previous_site", "sites"},
+                                   {"previous_spending", "spending"}}) {
+    for (const auto& row : shown.at(list)) text += csv_row(previous, kind, row);
+  }
+  return text;
+}
+
 }  // namespace
 
 std::string report_json(const Report& report) {
-  return gateway::to_text(json_of(report));
+  auto shown = json_of(report);
+  shown["region_choices"] = report.region_choices;
+  shown["model_choices"] = report.model_choices;
+  shown["region_titles"] = report.region_titles;
+  if (report.previous) add_previous(*report.previous, shown);
+  return gateway::to_text(shown);
 }
 
 std::string report_csv(const Report& report) {
@@ -211,7 +278,8 @@ std::string report_csv(const Report& report) {
       text += csv_row(report, "step", point);
     }
   }
-  return text;
+  for (const auto& model : shown["models"]) text += csv_peak_row(report, model);
+  return report.previous ? text + csv_previous_rows(*report.previous) : text;
 }
 
 }  // namespace hansa::history

@@ -61,17 +61,26 @@ void add_other_region(const SummedPool& summed, Sample& sample) {
   sample[series].add(figures_of(*summed.pool, summed.centre->pools));
 }
 
-// Shortage is decided for each sample, because a day's means would hide a shortage of some hours.
-void add_shortages(Sample& sample) {
+// What one region, or the federation, has and waits for.
+struct Balance {
   std::map<std::string, Figures> models;
   double idle_accelerators = 0;
+
+  void add(const std::string& model, const Figures& figures) {
+    models[model].add(figures);
+    if (model != cores_model) idle_accelerators += figures.idle();
+  }
+};
+
+// The federation's balance has the empty key.
+std::map<std::string, Balance> balances_of(const Sample& sample) {
+  std::map<std::string, Balance> balances;
   for (const auto& [series, figures] : sample) {
-    models[series.model].add(figures);
-    if (series.model != cores_model) idle_accelerators += figures.idle();
+    if (series.model.empty() || series.is_of_other_region()) continue;
+    balances[""].add(series.model, figures);
+    for (const auto& region : regions_containing(series.region)) balances[region].add(series.model, figures);
   }
-  for (const auto& [model, sum] : models) {
-    if (sum.waiting > (model == any_model ? idle_accelerators : sum.idle())) sample[{.model = model}].shortage = 1;
-  }
+  return balances;
 }
 
 }  // namespace
@@ -91,11 +100,36 @@ Sample sample_of(const SiteList& list) {
   for (const auto& site : list.sites) {
     if (is_seen(site) && !is_centre(site) && !site.record.value.site.empty()) add_site(site, sample);
   }
-  add_shortages(sample);  // before other regions are added, whose idle units would hide the federation's shortage
+  for (const auto& [series, missing] : missing_units(sample)) {
+    if (series.site.empty()) sample[series].shortage = 1;
+  }
   for (const auto& summed : summed_pools(list)) {
     if (is_seen(*summed.centre)) add_other_region(summed, sample);
   }
   return sample;
+}
+
+// Shortage is decided for each sample, because a day's means would hide a shortage of some hours.
+std::map<Series, MissingUnits> missing_units(const Sample& sample) {
+  std::map<Series, MissingUnits> missing;
+  if (std::ranges::none_of(sample, [](const auto& each) { return each.second.waiting > 0; })) return missing;
+  const auto balances = balances_of(sample);
+  for (const auto& [region, balance] : balances) {
+    for (const auto& [model, sum] : balance.models) {
+      const double count = sum.waiting - (model == any_model ? balance.idle_accelerators : sum.idle());
+      const bool is_supplied = model == any_model || balances.at("").models.at(model).units > 0;
+      if (count > 0) missing[{region.empty() ? "" : within_a_region, region, model}] = {count, is_supplied};
+    }
+  }
+  return missing;
+}
+
+std::vector<std::string> regions_containing(const std::string& region) {
+  std::vector<std::string> regions;
+  for (std::size_t end = 1; end <= region.size(); ++end) {
+    if (end == region.size() || region[end] == '/') regions.push_back(region.substr(0, end));
+  }
+  return regions;
 }
 
 }  // namespace hansa::history

@@ -4,6 +4,7 @@
 #include <array>
 #include <map>
 #include <string>
+#include <vector>
 
 #include "hansa/types/api.hpp"
 
@@ -11,6 +12,8 @@ namespace hansa::history {
 
 // The site of every series about a region behind a centre. No real site can have this name.
 inline constexpr const char* behind_centres = "*";
+// The site of every series about the shortages of one of the federation's own regions.
+inline constexpr const char* within_a_region = "+";
 
 // Without a model, a series is about the site itself. Without a site, it is about the whole federation.
 struct Series {
@@ -47,5 +50,17 @@ inline constexpr std::array all_figures{&Figures::seen,        &Figures::tells_w
 using Sample = std::map<Series, Figures>;
 
 Sample sample_of(const SiteList& list);
+
+struct MissingUnits {
+  double count = 0;          // those that are waited for, less the idle ones
+  bool is_supplied = false;  // false for a model that no site has
+};
+
+// The models that are short. A series without a site is about the federation. One `within_a_region` compares what
+// waits at the sites of a region with what is idle there. Every level is a region: cn, cn/east and cn/east/suzhou.
+std::map<Series, MissingUnits> missing_units(const Sample& sample);
+
+// "cn", "cn/east" and "cn/east/suzhou" for the last one. None for an empty region.
+std::vector<std::string> regions_containing(const std::string& region);
 
 }  // namespace hansa::history

@@ -2,12 +2,14 @@
 
 The pictures and the printed reports go to build/screenshots.
 """
+import csv
 import json
 import os
 import re
 import shutil
 import subprocess
 import sys
+import time
 import unittest
 from pathlib import Path
 
@@ -17,7 +19,7 @@ from web_site import Client
 
 ROOT = Path(__file__).resolve().parents[3]
 sys.path.append(str(ROOT / "deploy/demo"))
-from simulated_month import REGIONS, simulate_month, write_scenario  # noqa: E402
+from simulated_month import REGIONS, region_titles_line, simulate_month, write_scenario  # noqa: E402
 
 TUTORIAL = (ROOT / "docs/operators/plan-capacity.md").read_text(encoding="utf-8")
 MAKE_TOKEN, REPORT, EXPORT, ADD_CARDS = re.findall(r"```sh\n(.*?)```", TUTORIAL, re.DOTALL)
@@ -34,6 +36,7 @@ class Planner(unittest.TestCase):
             site.set("", f'http = "127.0.0.1:{reader.port}"')
             site.show_all_jobs()
         cls.sites.taihu.set("", 'labels = ["secret=1"]')
+        cls.sites.hub.set("", region_titles_line().replace("{", '{ "cn/east/test" = "Test region",', 1))
         simulate_month(Path(PROGRAMS), cls.folder / "month", Path(cls.sites.hub.folder, "state"))
         cls.sites.start()
         for site, reader in cls.readers.items():
@@ -55,8 +58,50 @@ class Planner(unittest.TestCase):
         self.assertEqual([line.split()[:4] for line in table.splitlines()],
                          [[row["model"], *(f"{row[field]:.1f}" for field in ("units", "pflops", "used"))] for row in json.loads(report)["models"]])
 
+    def capacity(self, options):
+        return self.as_reader(self.sites.hub, f"hansa capacity {options}")
+
+    def test_the_command_reports_one_region_and_model_with_the_peak_of_its_shortage(self):
+        choice = "--since 40d --region cn/east/suzhou --model h800"
+        report, everywhere = (json.loads(self.capacity(f"{each} --json").stdout) for each in (choice, "--since 40d --model h800"))
+        model, = report["models"]
+        self.assertEqual({(row["region"], row["model"]) for row in report["sites"]}, {("cn/east/suzhou", "nvidia-h800")})
+        self.assertLess(report["total"]["pflops"], everywhere["total"]["pflops"])
+        self.assertGreater(model["peak_missing"], 0)
+        printed = self.capacity(choice).stdout
+        self.assertRegex(printed, r"^Suzhou \(cn/east/suzhou\), h800\n.*\nMODEL .* HOURS SHORT +MISSING AT PEAK\n")
+        self.assertRegex(printed, rf"\nnvidia-h800 .* {model['peak_missing']:.0f}\n")
+        self.assertNotIn("west", printed)
+        rows = list(csv.DictReader(self.capacity(f"{choice} --csv").stdout.splitlines()))
+        self.assertEqual({row["model"] for row in rows}, {"", "nvidia-h800"})
+        self.assertEqual({row["region"] for row in rows}, {"", "cn/east/suzhou"})
+        self.assertEqual([float(row["units"]) for row in rows if row["kind"] == "peak_missing"], [model["peak_missing"]])
+        self.assertRegex(self.capacity("--since 40d --by region --noheader").stdout, r"(?m)^cn/west/gansu .* Gansu$")
+
+    def test_a_choice_without_figures_is_answered_with_the_known_regions_and_models(self):
+        self.assertRegex(self.capacity("--since 40d --region suzhou").stderr, "recorded for suzhou: .*cn/east/suzhou.*nvidia-h800")
+
+    def test_a_week_is_compared_with_the_week_before(self):
+        first, second, third = (time.strftime("%FT%H:00:00Z", time.gmtime(time.time() - days * 86_400)) for days in (15, 8, 1))
+        before, week = (f"--since {since} --until {until} --region cn/east" for since, until in ((first, second), (second, third)))
+        old, new = (json.loads(self.capacity(f"{each} --json").stdout)["total"] for each in (before, week))
+        self.assertEqual(new["previous_utilisation"], old["utilisation"])
+        self.assertRegex(self.capacity(week).stdout,
+                         rf"(?s)since the period before.*all cards .* {old['utilisation'] * 100:.0f} -> {new['utilisation'] * 100:.0f} ")
+        self.assertNotIn("period before", self.capacity("--since 40d").stdout)
+
+    def test_a_title_of_a_region_is_one_text_or_both_languages(self):
+        config = Path(self.sites.taihu.config)
+        for titles, is_allowed in (('{ "cn/east" = "East" }', True), ('{ "cn/east" = { en = "East" } }', False), ('"East"', False),
+                                   ('{ "CN East" = "East" }', False), ('{ cn = "" }', False), ('{ cn = { en = "a", de = "b" } }', False)):
+            config.with_name("titled.toml").write_text(f"region_titles = {titles}\n{config.read_text(encoding='utf-8')}", encoding="utf-8")
+            done = subprocess.run([f"{PROGRAMS}/hansad", "--check", config.with_name("titled.toml")],
+                                  text=True, capture_output=True, check=False)
+            self.assertEqual((done.returncode == 0, "region_titles" in done.stderr), (is_allowed, not is_allowed), (titles, done.stderr))
+
     def test_options_that_make_no_sense_are_refused(self):
-        for line, advice in (("capacity --csv", "needs --since"), ("capacity --since 1d --by user", "model, region, site"),
+        for line, advice in (("capacity --csv", "needs --since"), ("capacity --model a100", "needs --since"),
+                             ("capacity --since 1d --by user", "model, region, site"),
                              ("capacity --since 1d --csv --json", "not both"), ("sites --trust --anonymous", "not both")):
             done = self.sites.hub.hansa(*line.split())
             self.assertEqual((done.returncode != 0, done.stdout), (True, ""))

@@ -7,6 +7,7 @@
 #include "hansa/types/translation.hpp"
 #include "src/api/json/csv.hpp"
 #include "src/clients/command/text/json_read.hpp"
+#include "src/clients/command/text/language.hpp"
 #include "src/clients/command/text/listed_period.hpp"
 #include "src/clients/command/text/table.hpp"
 #include "src/clients/command/text/times.hpp"
@@ -28,6 +29,17 @@ Cell reported_money(const nlohmann::json& row, const char* field) {
   return cell;
 }
 
+// Empty if the region has no title.
+std::string title_of_region(const nlohmann::json& report, const std::string& region) {
+  const auto title = object_of(object_of(report, "region_titles"), region.c_str());
+  return text_of(title, language_of_terminal() == Language::zh ? "zh" : "en");
+}
+
+// The total has no shortage, because each model is short at its own times.
+Cell shortage_figure(const nlohmann::json& row, const char* field, int decimals = 1) {
+  return text_of(row, "model").empty() ? Cell::number("-") : reported_figure(row, field, decimals);
+}
+
 std::vector<Cell> capacity_history_row(const nlohmann::json& row, const std::string& by) {
   const auto model = text_of(row, "model"), place = text_of(row, by.c_str());
   std::vector<Cell> cells{model.empty() ? tr("all cards") : model,
@@ -40,32 +52,81 @@ std::vector<Cell> capacity_history_row(const nlohmann::json& row, const std::str
                           reported_figure(row, "seen", 0, 100),
                           model.empty() ? Cell::number("-") : reported_money(row, "list_price")};
   if (by == "model") {
-    cells.push_back(model.empty() ? Cell::number("-") : reported_figure(row, "short_hours"));
+    cells.insert(cells.end(), {shortage_figure(row, "short_hours"), shortage_figure(row, "peak_missing", 0)});
   } else {
     cells.emplace(cells.begin(), place.empty() ? "-" : place);
   }
   return cells;
 }
 
-Table capacity_history_table(const nlohmann::json& report, const std::string& by) {
+void add_region_titles(const nlohmann::json& report, const nlohmann::json& rows, Table& table) {
+  if (object_of(report, "region_titles").empty()) return;
+  table.header.emplace_back(N_("REGION'S TITLE"));
+  for (std::size_t i = 0; const auto& row : rows) {
+    const auto title = title_of_region(report, text_of(row, "region"));
+    table.rows[i++].emplace_back(title.empty() ? "-" : title);
+  }
+}
+
+Table capacity_history_table(const nlohmann::json& report, const nlohmann::json& rows, const std::string& by) {
   Table table{.header = {N_("MODEL"), N_("UNITS"), "PFLOPS", N_("USED"), N_("USED%"), N_("UNAVAILABLE"), N_("WAITING"),
                          N_("SEEN%"), N_("PRICE/H")},
               .rows = {}};
-  for (const auto& row : list_of(report, (by + "s").c_str())) table.rows.push_back(capacity_history_row(row, by));
+  for (const auto& row : rows) table.rows.push_back(capacity_history_row(row, by));
   if (by == "model") {
-    table.header.emplace_back(N_("HOURS SHORT"));
+    table.header.insert(table.header.end(), {N_("HOURS SHORT"), N_("MISSING AT PEAK")});
   } else {
     table.header.emplace(table.header.begin(), by == "site" ? N_("SITE") : N_("REGION"));
+    add_region_titles(report, rows, table);
   }
   return table;
 }
 
 void print_history_of_other_regions(const nlohmann::json& report, bool coloured) {
-  const auto table = capacity_history_table({{"regions", list_of(report, "other_regions")}}, "region");
+  const auto table = capacity_history_table(report, list_of(report, "other_regions"), "region");
   if (!table.rows.empty()) print("\n" + tr("Other regions, as sums:") + "\n" + table.text(coloured));
 }
 
-void print_capacity_spending(const nlohmann::json& report, bool coloured) {
+// "52 -> 74": the figure of the period before, and that of this one.
+Cell compared_figure(const nlohmann::json& row, const std::string& field, int decimals = 1, double factor = 1) {
+  const auto before = reported_figure(row, ("previous_" + field).c_str(), decimals, factor);
+  return Cell::number(before.text + " -> " + reported_figure(row, field.c_str(), decimals, factor).text);
+}
+
+std::vector<Cell> compared_row(const nlohmann::json& row, const std::string& by) {
+  const auto model = text_of(row, "model"), place = text_of(row, by.c_str());
+  std::vector<Cell> cells{model.empty() ? tr("all cards") : model, compared_figure(row, "units"),
+                          compared_figure(row, "utilisation", 0, 100), compared_figure(row, "waiting"),
+                          compared_figure(row, "seen", 0, 100)};
+  if (by != "model") {
+    cells.emplace(cells.begin(), place.empty() ? "-" : place);
+  } else {
+    cells.push_back(model.empty() ? Cell::number("-") : compared_figure(row, "short_hours"));
+  }
+  return cells;
+}
+
+std::string reported_moment(const nlohmann::json& report, const char* field) {
+  return show_moment(number_of(report, field) / 1'000);
+}
+
+void print_capacity_comparison(const nlohmann::json& report, const nlohmann::json& rows, const std::string& by,
+                               bool coloured) {
+  if (!report.contains("previous_from_ms") || rows.empty()) return;
+  Table table{.header = {N_("MODEL"), N_("UNITS"), N_("USED%"), N_("WAITING"), N_("SEEN%")}, .rows = {}};
+  if (by == "model") {
+    table.header.emplace_back(N_("HOURS SHORT"));
+  } else {
+    table.header.emplace(table.header.begin(), by == "site" ? N_("SITE") : N_("REGION"));
+  }
+  for (const auto& row : rows) table.rows.push_back(compared_row(row, by));
+  const auto heading = tr("Changes since the period before, {} to {}:", reported_moment(report, "previous_from_ms"),
+                          reported_moment(report, "previous_until_ms"));
+  print("\n" + heading + "\n" + table.text(coloured));
+}
+
+// The west's share says nothing about one region: it is 0% for any city in the east.
+void print_capacity_spending(const nlohmann::json& report, bool shows_west, bool coloured) {
   Table table{.header = {N_("REGION"), N_("MODEL"), N_("UNIT-HOURS"), N_("COST")}, .rows = {}};
   for (const auto& row : list_of(report, "spending")) {
     const auto region = text_of(row, "region");
@@ -73,7 +134,7 @@ void print_capacity_spending(const nlohmann::json& report, bool coloured) {
                           reported_money(row, "cost")});
   }
   if (!table.rows.empty()) print("\n" + tr("Bought through this site:") + "\n" + table.text(coloured));
-  if (const auto share = reported_figure(report, "west_share", 0, 100).text; share != "?")
+  if (const auto share = reported_figure(report, "west_share", 0, 100).text; shows_west && share != "?")
     print(tr("Share of the card-hours that ran in the west: {}", share + "%") + "\n");
 }
 
@@ -81,22 +142,48 @@ bool has_cards_without_speed(const nlohmann::json& row) {
   return text_of(row, "model") != "cpu" && number_of(row, "units") > 0 && number_of(row, "pflops") <= 0;
 }
 
-void print_capacity_report(const nlohmann::json& report, const std::string& by, bool only_rows, bool coloured) {
+// "Suzhou (cn/east/suzhou), a100". Empty if neither a region nor a model was chosen.
+std::string capacity_choice_text(const nlohmann::json& report, const Args& args) {
+  const auto region = args.last("region").value_or(""), model = args.last("model").value_or("");
+  const auto title = title_of_region(report, region);
+  const auto place = title.empty() ? region : title + " (" + region + ")";
+  return place + (place.empty() || model.empty() ? "" : ", ") + model;
+}
+
+std::string recorded_choices(const nlohmann::json& report, const char* field) {
+  std::string text;
+  for (const auto& each : list_of(report, field)) {
+    if (each.is_string()) text += (text.empty() ? "" : ", ") + each.get<std::string>();
+  }
+  return text.empty() ? "-" : text;
+}
+
+std::string why_no_capacity(const nlohmann::json& report, const std::string& choice) {
+  if (choice.empty() || list_of(report, "model_choices").empty())
+    return tr("this site has recorded no capacity in that period");
+  return tr("nothing was recorded for {}: that period has the regions {} and the models {}", choice,
+            recorded_choices(report, "region_choices"), recorded_choices(report, "model_choices"));
+}
+
+void print_capacity_report(const nlohmann::json& report, const Args& args, const std::string& by, bool coloured) {
   if (flag_of(report, "simulated")) complain(tr("these figures are simulated, not measured"));
-  auto table = capacity_history_table(report, by);
-  if (table.rows.empty()) complain(tr("this site has recorded no capacity in that period"));
+  const auto choice = capacity_choice_text(report, args);
+  auto rows = list_of(report, (by + "s").c_str());
+  if (rows.empty() && !report.contains("other_regions")) complain(why_no_capacity(report, choice));
   if (std::ranges::any_of(list_of(report, "sites"), has_cards_without_speed))
     complain(tr("PFLOPS leave out the cards whose site declares no speed: --by site shows them with '?'"));
-  if (only_rows) {
+  if (args.has("noheader")) {
+    auto table = capacity_history_table(report, rows, by);
     table.header.clear();
     return print(table.text(coloured));
   }
-  const auto moment = [&](const char* field) { return show_moment(number_of(report, field) / 1'000); };
-  print(tr("Means from {} to {}:", moment("from_ms"), moment("until_ms")) + "\n");
-  if (!table.rows.empty()) table.rows.push_back(capacity_history_row(object_of(report, "total"), by));
-  print(table.text(coloured));
+  if (!choice.empty()) print(choice + "\n");
+  print(tr("Means from {} to {}:", reported_moment(report, "from_ms"), reported_moment(report, "until_ms")) + "\n");
+  if (!rows.empty()) rows.push_back(object_of(report, "total"));
+  print(capacity_history_table(report, rows, by).text(coloured));
+  print_capacity_comparison(report, rows, by, coloured);
   print_history_of_other_regions(report, coloured);
-  print_capacity_spending(report, coloured);
+  print_capacity_spending(report, !args.has("region"), coloured);
 }
 
 // A month, a day or an age is sent as typed, so that the site reads it in its own time zone. Other times go in UTC.
@@ -116,7 +203,11 @@ Result<std::string> capacity_history_target(const Args& args, bool as_csv) {
   const auto since = capacity_time_parameter(args, "since");
   const auto until = capacity_time_parameter(args, "until");
   if (!since || !until) return (since ? until : since).error();
-  return std::string("/v1/capacity/history?format=") + (as_csv ? "csv" : "json") + *since + *until;
+  auto target = std::string("/v1/capacity/history?format=") + (as_csv ? "csv" : "json") + *since + *until;
+  for (const auto* option : {"region", "model"}) {
+    if (const auto value = args.last(option)) target.append("&").append(option).append("=").append(escape(*value));
+  }
+  return target;
 }
 
 }  // namespace
@@ -135,7 +226,7 @@ Outcome show_capacity_history(Context& context, const Args& args) {
   if (args.has("json")) return print(reply->body + "\n"), 0;
   const auto report = parse_answer(reply->body);
   if (!report) return report.error();
-  print_capacity_report(*report, by, args.has("noheader"), context.coloured);
+  print_capacity_report(*report, args, by, context.coloured);
   return 0;
 }
 

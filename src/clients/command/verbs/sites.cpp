@@ -218,7 +218,7 @@ Outcome run_sites(Context& context, const Args& args) {
 
 Outcome run_capacity(Context& context, const Args& args) {
   if (args.has("since")) return show_capacity_history(context, args);
-  for (const auto* option : {"until", "by", "csv", "excel"}) {
+  for (const auto* option : {"until", "region", "model", "by", "csv", "excel"}) {
     if (args.has(option)) return usage_error(tr("--{} needs --since, as in hansa capacity --since 30d", option));
   }
   return show(context, args,

@@ -38,6 +38,8 @@ constexpr Option anonymous_option = {
 constexpr Option capacity_options[] = {
     {"since", 0, "WHEN", N_("report use and demand from this month, day or age on: 2026-12, 2026-12-05, 30d")},
     {"until", 0, "WHEN", N_("the last month or day of the report (default: now)")},
+    {"region", 0, "REGION", N_("report only the sites within this region, such as cn/east/suzhou")},
+    {"model", 0, "MODEL", N_("report only this model, such as a100 or cpu")},
     {"by", 0, "model|region|site", N_("the rows of the report's table (default: model)")},
     {"csv", 0, "", N_("print the whole report as CSV")},
     {"excel", 0, "", N_("CSV with a byte-order mark, so that Excel reads Chinese")},
@@ -497,8 +499,9 @@ constexpr Verb common_verbs[] = {
     {"sites", N_("list the sites of the federation, as this site sees them"), "[options]",
      "  hansa sites\n  hansa sites --trust\n", sites_options, run_sites},
     {"capacity", N_("list the pools of all sites, and what is free"), "[options]",
-     "  hansa capacity --json\n  hansa capacity --since 2026-12 --until 2026-12 --by region\n", capacity_options,
-     run_capacity},
+     "  hansa capacity --json\n  hansa capacity --since 2026-12 --until 2026-12 --by region\n"
+     "  hansa capacity --since 30d --region cn/east/suzhou --model a100\n",
+     capacity_options, run_capacity},
     {"web", N_("open the site's web page, signed in as you"), "[options]",
      "  hansa web\n  hansa web --no-open --port 7781\n", web_options, run_web, Words::anywhere,
      N_("The address signs in once, within ten minutes. The page works until you end this command.\n"

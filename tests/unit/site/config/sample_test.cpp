@@ -45,6 +45,8 @@ TEST_F(SampleConfig, SaysTheDefaults) {
 TEST_F(SampleConfig, SaysWhateverWasDecided) {
   auto config = minimal();
   config.region = "cn/east/suzhou";
+  config.region_titles = {{"cn/east", {{"en", "The \"East\""}, {"zh", "东部"}}},
+                          {"中国", {{"en", "China"}, {"zh", "中国"}}}};
   config.labels = {"apptainer", "cuda=12.2", "odd\"\\word"};
   config.listen = "tcp://*:7700";
   config.bulk_listen = "tcp://*:7800";

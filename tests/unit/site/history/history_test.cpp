@@ -44,7 +44,9 @@ class History : public testing::Test {
   Report made(const Question& question, const SpentAt& spent = {}) {
     EXPECT_TRUE(store.save());
     store = *HistoryStore::open(path, 0);
-    return *make_report(store, *read_period(question.since, question.until, {now_s * 1'000 - 1}, 0), question, spent);
+    const WallTime now{now_s * 1'000 - 1};
+    const auto period = *read_period(question.since, question.until, now, 0);
+    return *make_compared_report(store, period, now, question, [&](const Period&) { return spent; });
   }
   nlohmann::json report(const Question& question = {}, const SpentAt& spent = {}) {
     return nlohmann::json::parse(report_json(made(question, spent)));
@@ -68,6 +70,85 @@ TEST_F(History, AHubWithoutMachinesSeesAFullMemberAndTheWorkThatWaitsForIt) {
     EXPECT_EQ(a100["short_hours"], 6);
     EXPECT_EQ(a100["list_price"], 6);
   }
+}
+
+TEST_F(History, AShortageTellsTheMostCardsThatWereMissingAtOnce) {
+  pass(5, {hub_waiting_for(40), with_cards("taihu", 64)});
+  ASSERT_TRUE(store.save());
+  pass(1, {hub_waiting_for(104), with_cards("taihu", 64)});
+  ASSERT_TRUE(store.save());
+  pass(18, {hub_waiting_for(16), with_cards("taihu", 64)});
+  for (const auto* since : {"1d", "30d", "365d"}) EXPECT_EQ(report({.since = since})["models"][0]["peak_missing"], 96);
+  EXPECT_EQ(report()["models"][0]["points"][0]["peak_missing"], 32);
+  EXPECT_THAT(report_csv(made({})),
+              HasSubstr("peak_missing,measured,2026-01-01 05:00,2026-01-01 06:00,,,nvidia-a100,96.0,"));
+}
+
+TEST_F(History, ARegionIsShortOfItsOwnCardsWhateverIsIdleElsewhere) {
+  pass(2, {hub_waiting_for(16), with_cards("taihu", 72, "cn/east/suzhou"), with_cards("gansu", 0, "cn/west")});
+  pass(1, {hub_waiting_for(24), with_cards("taihu", 72, "cn/east/suzhou"), with_cards("gansu", 56, "cn/west")});
+  const auto shortage_in = [&](const char* region) {
+    auto a100 = report({.region = region})["models"][0];
+    return std::pair(a100["short_hours"].get<double>(), a100["peak_missing"].get<double>());
+  };
+  EXPECT_THAT(shortage_in(""), testing::Pair(1, 8));
+  EXPECT_THAT(shortage_in("cn"), testing::Pair(1, 8));
+  EXPECT_THAT(shortage_in("cn/east"), testing::Pair(3, 24));
+  EXPECT_THAT(shortage_in("cn/west"), testing::Pair(0, 0));
+}
+
+TEST_F(History, TheShortagesOfAnOlderFileStayTheFederationsAndHaveNoPeak) {
+  const auto sites = [](std::uint64_t used_in_west) {
+    return std::vector{hub_waiting_for(16), with_cards("taihu", 72), with_cards("gansu", used_in_west, "cn/west")};
+  };
+  pass(2, sites(72));
+  ASSERT_TRUE(store.save());
+  auto file = sqlite::Database::open(path, sqlite::OpenAs::writer);
+  ASSERT_EQ(file->execute("DROP TRIGGER drop_shortages; DROP TABLE shortages"), 0);
+  store = *HistoryStore::open(path, 0);
+  EXPECT_EQ(report({.region = "cn/east"})["models"][0]["short_hours"], 2);
+  EXPECT_EQ(report()["models"][0].at("peak_missing"), nullptr);
+  pass(3, sites(0));
+  auto east = report({.since = "365d", .region = "cn/east"})["models"][0];
+  EXPECT_EQ(east["short_hours"], 5);
+  EXPECT_EQ(east["peak_missing"], 16);
+}
+
+TEST_F(History, TheChoicesAreThoseOfThePeriodWhateverWasChosen) {
+  pass(1, {with_cards("gone", 0, "eu")});
+  now_s += 40 * day_s;
+  pass(1, {hub_waiting_for(8, "h200"), with_cards("taihu", 0, "cn/east/suzhou"), centre_view("jiangsu")});
+  auto shown = report({.region = "nowhere", .model = "v100"});
+  EXPECT_EQ(shown["region_choices"].dump(), R"(["cn","cn/east","cn/east/suzhou"])");
+  EXPECT_EQ(shown["model_choices"].dump(), R"(["h200","nvidia-a100"])");
+}
+
+TEST_F(History, AReportComparesTheSameChoiceWithThePeriodBefore) {
+  pass(24, {hub_waiting_for(64), with_cards("taihu", 18), with_cards("gansu", 72, "cn/west")});
+  EXPECT_FALSE(report({.since = "1d"}).contains("previous_from_ms"));
+  pass(24, {hub_waiting_for(0), with_cards("taihu", 54), with_cards("wuxi", 54), with_cards("gansu", 0, "cn/west")});
+  const Question question{.since = "1d", .region = "cn/east", .sees_spending = true};
+  const SpentAt spent{{{"taihu", "", "nvidia-a100", "CNY"}, {6, 1}}, {{"gansu", "", "nvidia-a100", "CNY"}, {4, 1}}};
+  auto shown = report(question, spent);
+  EXPECT_EQ(shown["previous_until_ms"], shown["from_ms"]);
+  EXPECT_EQ(shown["total"]["utilisation"], 0.75);
+  EXPECT_EQ(shown["total"]["previous_utilisation"], 0.25);
+  EXPECT_EQ(shown["total"]["previous_units"], 72);
+  EXPECT_EQ(shown["models"][0]["previous_peak_missing"], 10);
+  EXPECT_EQ(shown["sites"].back().at("previous_units"), nullptr);
+  EXPECT_EQ(shown["previous_costs"]["CNY"], 6);
+  EXPECT_TRUE(report({.since = "1d"}, spent).at("previous_costs").empty());
+  EXPECT_THAT(report_csv(made(question)),
+              HasSubstr("previous_total,measured,2026-01-01 00:00,2026-01-02 00:00,,,,72.0,18.0,"));
+}
+
+TEST_F(History, ShortagesAreDroppedWithTheirSteps) {
+  pass(100L * 24, {hub_waiting_for(8), with_cards("taihu", 72)});
+  ASSERT_TRUE(store.save());
+  pass(100L * 24, {hub_waiting_for(0), with_cards("taihu", 72)});
+  ASSERT_TRUE(store.save());
+  auto file = sqlite::Database::open(path, sqlite::OpenAs::reader);
+  EXPECT_EQ(file->number("SELECT count(*) FROM shortages WHERE step_s < 86400"), 0);
 }
 
 TEST_F(History, OtherRegionsCountOnceAndApartFromTheFederation) {
@@ -156,6 +237,12 @@ TEST_F(History, InventedModelsAreSummedOnceASiteHasTooMany) {
   auto shown = report();
   EXPECT_LT(shown["models"].size(), 130u);
   EXPECT_EQ(shown["total"]["waiting_unit_hours"], 500);
+  for (int i = 500; i < 2'000; ++i) pass(1, {hub_waiting_for(1, "x" + std::to_string(i))});
+  EXPECT_LT(store.series().size(), 2'400u);
+  auto waiting = with_cards("taihu", 72);
+  waiting.waiting = std::vector<WaitingUnits>{{"nvidia-a100", 8}};
+  pass(1, {waiting});
+  EXPECT_EQ(report({.region = "cn/east", .model = "a100"})["models"][0]["peak_missing"], 8);
 }
 
 TEST_F(History, PricesInTwoCurrenciesHaveNoMean) {

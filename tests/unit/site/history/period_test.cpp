@@ -33,6 +33,26 @@ TEST(Period, LongerAndOlderPeriodsHaveLongerSteps) {
   EXPECT_EQ(asked_in_china("2026-03-05", "2026-03-05")->step_s, day_s);
 }
 
+std::string before(std::string_view since, std::string_view until = "") {
+  const auto period = period_before(*asked_in_china(since, until), {1'798'761'600'000});
+  return format_utc_seconds({period.from_s * 1'000}) + " " + format_utc_seconds({period.until_s * 1'000});
+}
+
+TEST(Period, MonthsAreComparedWithMonthsAndAnyOtherPeriodWithItsLength) {
+  EXPECT_EQ(before("2026-03", "2026-03"), "2026-01-31T16:00:00Z 2026-02-28T16:00:00Z");
+  EXPECT_EQ(before("2026-01", "2026-03"), "2025-09-30T16:00:00Z 2025-12-31T16:00:00Z");
+  EXPECT_EQ(before("2026-12-01", "2026-12-07"), "2026-11-23T16:00:00Z 2026-11-30T16:00:00Z");
+  EXPECT_EQ(before("12h"), "2026-12-31T00:00:00Z 2026-12-31T12:00:00Z");
+}
+
+TEST(Period, ThePeriodBeforeHasStepsThatAreStillKeptAndNeverOverlaps) {
+  const auto period = *asked_in_china("2026-12-30T10:20:00Z");
+  const auto previous = period_before(period, {1'798'761'600'000});
+  EXPECT_EQ(period.step_s, 300);
+  EXPECT_EQ(previous.step_s, hour_s);
+  EXPECT_EQ(before("2026-12-30T10:20:00Z"), "2026-12-28T20:00:00Z 2026-12-30T10:00:00Z");
+}
+
 TEST(Period, WhatIsNoTimeIsRefusedWithExamples) {
   for (const auto* text : {"2026", "30", "2026-13", "2026-02-30", "2026-12-", "12-05", "yesterday", "-3d"}) {
     const auto period = asked_in_china(text);
