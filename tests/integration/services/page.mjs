@@ -1,6 +1,6 @@
 // A company starts a service from a template, gives it a key, resizes it and stops it.
 import assert from "node:assert/strict";
-import { api, confirm, examine, fill, inspect, open, page, press, run, sees, world } from "../support/browser.mjs";
+import { api, confirm, examine, fill, follow, inspect, navigate, open, page, press, run, sees, world } from "../support/browser.mjs";
 
 const row = () => page.getByRole("region", { name: "shop" });
 const valueOf = (label) => row().getByRole("textbox", { name: label }).inputValue();
@@ -26,6 +26,19 @@ await run({
     assert.ok((await valueOf("Try it")).endsWith(`'${address}/health'`));
     await sees("Time to first byte");
     await inspect("services");
+  },
+  async "the company's home shows it as a service, and not among the jobs"() {
+    await navigate("Home");
+    await row().getByText("2 / 2").waitFor();
+    await sees(/Running jobs0Waiting jobs0/, ".home");
+    await sees("No job matches");
+    assert.equal(await page.locator('main a[href^="#/jobs/"]').count(), 0);
+    await inspect("service-home-en");
+    await press("中文");
+    await sees("管理服务");
+    await inspect("service-home-zh");
+    await press("English");
+    await follow("Manage the service");
   },
   async "it is resized, its key is revoked, and it is stopped"() {
     await confirm("Resize", { Replicas: "1" });

@@ -101,6 +101,14 @@ await run({
     await press(say("Start", "启动"));
     await isShown(say("Running", "运行中"));
   },
+  async "the company's home shows the machine once, and not among the jobs"() {
+    await navigate(say("Home", "首页"));
+    await isShown(say("Running", "运行中"));
+    await sees(say("Running jobs0", "运行中的作业0"), ".home");
+    await picture("home");
+    assert.equal(await page.locator("main tbody tr").count(), 0);
+    await navigate(say("Development machines", "开发机"));
+  },
   async "Open leads to the machine, where a package is installed and the data set is read"() {
     await openTab(() => press(say("Open", "打开")));
     await (world.hasJupyter ? workInNotebook() : workInTerminal());

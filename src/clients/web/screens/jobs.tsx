@@ -40,15 +40,23 @@ function sizeOf({ request }: Job): string {
 }
 
 // `below` is rendered only once the list has loaded, so that the list does not push it down the page.
-export function JobTable(props: { filters: Record<string, string | number>; below?: ComponentChildren; size?: number }) {
-  const { filters, below, size = pageSize } = props;
-  const path = jobsPath({ ...filters, limit: size });
+// With `keeps` the table is an excerpt: it picks from the list's first page, and links to all jobs for the rest.
+export function JobTable(props: {
+  filters: Record<string, string | number>;
+  below?: ComponentChildren;
+  size?: number;
+  keeps?: (job: Job) => boolean;
+}) {
+  const { filters, below, size = pageSize, keeps } = props;
+  const path = jobsPath({ ...filters, limit: keeps ? pageSize : size });
   const [page, setPage] = useState({ path, offset: 0 });
   const offset = page.path === path ? page.offset : 0;
   const [ids, select] = useState<string[]>([]);
   const answer = useAnswer<JobList>(`${path}&offset=${offset}`);
   if (!answer.value) return <Pending answer={answer} />;
-  const { jobs, total } = answer.value;
+  const { jobs: listed, total } = answer.value;
+  const kept = listed.filter((job) => !keeps || keeps(job));
+  const jobs = kept.slice(0, size);
   const open = jobs.filter((job) => mayCancel(job) && !job.outcome);
   const chosen = open.filter((job) => ids.includes(job.id));
   const allChosen = open.length > 0 && chosen.length === open.length;
@@ -108,7 +116,12 @@ export function JobTable(props: { filters: Record<string, string | number>; belo
           cells={cells}
           empty="noJobs"
         />
-        <Pages size={size} total={total} offset={offset} go={(next) => setPage({ path, offset: next })} />
+        {!keeps && <Pages size={size} total={total} offset={offset} go={(next) => setPage({ path, offset: next })} />}
+        {keeps && (kept.length > size || total > listed.length) && (
+          <p class="row">
+            <a href="#/jobs">{t("allJobsHere")}</a>
+          </p>
+        )}
       </section>
       {below}
     </>

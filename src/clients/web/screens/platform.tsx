@@ -9,7 +9,7 @@ import "../styles/tasks.css";
 import { best, offersOf, readTemplates, sizeOf, summary, type Template, translated } from "../templates";
 import { amount, cost, estimate, t } from "../text";
 import type { Bid, Budget, Usage } from "../types";
-import { CompanyHome } from "./company_home";
+import { CompanyHome, isPlainJob } from "./company_home";
 import { JobTable } from "./jobs";
 import { Budgets } from "./money";
 import { TemplateForm } from "./template_form";
@@ -99,7 +99,7 @@ function Catalogue() {
         </Panel>
       )}
       <h2>{t("myJobs")}</h2>
-      <JobTable filters={{ user: state.me!.user, order: "newest" }} size={10} />
+      <JobTable filters={{ user: state.me!.user, order: "newest" }} size={10} keeps={organisation ? isPlainJob : undefined} />
     </>
   );
 }

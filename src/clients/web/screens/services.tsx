@@ -10,7 +10,7 @@ import "../styles/machines.css";
 import { amount, cost, moment, sentence, siteName, t } from "../text";
 import type { Reply, Schemas } from "../types";
 
-type Service = Schemas["Service"];
+export type Service = Schemas["Service"];
 
 type Key = Schemas["ServiceKey"];
 
@@ -121,25 +121,51 @@ function KeyTable({ keys, counts = [] }: { keys: Key[]; counts?: Service["keys"]
   );
 }
 
-function Row({ service, keys }: { service: Service; keys: Key[] }) {
-  const { name, address, problems, is_own: isOwn } = service;
+function Title({ service }: { service: Service }) {
   const isUp = service.replicas_ready > 0;
+  return (
+    <h2>
+      {service.name}{" "}
+      <span class={`state tone ${isUp ? "RUNNING" : "PENDING"}`}>
+        {t(service.is_updating ? "serviceUpdating" : isUp ? "serviceUp" : "serviceDown")}
+      </span>
+    </h2>
+  );
+}
+
+function Problems({ service }: { service: Service }) {
+  return service.problems.map(({ code, values }) => (
+    <p class="band problem">
+      {sentence(code, values)} {values?.job && <a href={`#/jobs/${values.job}`}>{t("serviceOpenJob")}</a>}
+    </p>
+  ));
+}
+
+// A service on a company's home, without its address, replicas and keys.
+export function ServiceSummary({ service }: { service: Service }) {
+  return (
+    <section class="machine" aria-label={service.name}>
+      <div class="heading">
+        <Title service={service} />
+        <a class="button" href="#/services">
+          {t("serviceManage")}
+        </a>
+      </div>
+      <Problems service={service} />
+      <Facts service={service} />
+    </section>
+  );
+}
+
+function Row({ service, keys }: { service: Service; keys: Key[] }) {
+  const { name, address, is_own: isOwn } = service;
   return (
     <section class="machine" aria-label={name}>
       <div class="heading">
-        <h2>
-          {name}{" "}
-          <span class={`state tone ${isUp ? "RUNNING" : "PENDING"}`}>
-            {t(service.is_updating ? "serviceUpdating" : isUp ? "serviceUp" : "serviceDown")}
-          </span>
-        </h2>
+        <Title service={service} />
         {isOwn && <Buttons service={service} />}
       </div>
-      {problems.map(({ code, values }) => (
-        <p class="band problem">
-          {sentence(code, values)} {values?.job && <a href={`#/jobs/${values.job}`}>{t("serviceOpenJob")}</a>}
-        </p>
-      ))}
+      <Problems service={service} />
       <Facts service={service} />
       <Copyable label="serviceAddress" value={address} />
       <Copyable label="serviceTry" value={curlLine(service)} />

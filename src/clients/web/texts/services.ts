@@ -10,6 +10,7 @@ export default {
   ],
   serviceFromTemplate: ["Start one from a template", "从模板创建"],
   serviceName: ["Name of the service (a-z, 0-9, -)", "服务名称（a-z、0-9、-）"],
+  serviceManage: ["Manage the service", "管理服务"],
   serviceUp: ["Serving", "服务中"],
   serviceDown: ["Not ready", "未就绪"],
   serviceUpdating: ["Updating", "更新中"],
