@@ -1,6 +1,6 @@
 // Requests to the site. Addresses are relative, so that the page works below a path of a proxy.
 import { useEffect, useState } from "preact/hooks";
-import { changes, redraw, refresh, setToken, state, tell, tellError } from "./state";
+import { changes, redraw, refresh, setToken, state, tellDone, tellError } from "./state";
 import { loadSentences, sentence, t } from "./text";
 
 const usualMs = 20_000;
@@ -64,7 +64,7 @@ export async function post<T>(
 // Sends a request that changes something, shows the message `done`, and reloads the screen's data.
 export async function change<T>(method: string, path: string, body?: unknown, done = ""): Promise<T> {
   const answer = await (await request(path, { method, body: JSON.stringify(body) })).text();
-  if (done) tell(done);
+  if (done) tellDone(done);
   refresh();
   return JSON.parse(answer || "null");
 }

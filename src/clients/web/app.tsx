@@ -22,7 +22,7 @@ import "./styles/money.css";
 import "./styles/pictures.css";
 import "./styles/planning.css";
 import { language, siteName, span, speak, t } from "./text";
-import type { Front, Me, RegionSum, Site } from "./types";
+import type { Front, Me, Schemas, Site } from "./types";
 
 function Age() {
   const [, tick] = useState(0);
@@ -39,13 +39,14 @@ function closeMessage(): void {
   redraw();
 }
 
+// A message that fades is timed by its animation in frame.css. The key starts that anew for each message.
 function Message() {
   const { message } = state;
   return (
     <div role="status">
       {state.lost && <span class="unseen">{t("noAnswer")}</span>}
       {message && (
-        <p class="message row">
+        <p key={message} class={message.fades ? "message row fading" : "message row"} onAnimationEnd={closeMessage}>
           {message.text}
           {message.isError && <ManualLink />}
           {message.undo && <button onClick={message.undo}>{t("undo")}</button>}
@@ -69,14 +70,17 @@ function switchTheme(): void {
   localStorage.setItem("theme", document.documentElement.classList.toggle("dark") ? "dark" : "light");
 }
 
+type SiteList = Omit<Schemas["Sites"], "sites"> & { sites: Site[] };
+
 async function readSite(token: string): Promise<void> {
   const me = await get<Me>("me");
-  const known = roleOf(me) === "newcomer" ? null : await get<{ sites: Site[]; other_regions?: RegionSum[] }>("sites");
+  const known = roleOf(me) === "newcomer" ? null : await get<SiteList>("sites");
   const sites = known?.sites ?? [];
   // An isolated site marks no peer as failed, so show an "alive" peer without a connection as unreached.
   for (const site of sites) if (site.state === "alive" && !site.self && !site.connected) site.state = "unreached";
   if (token !== state.token) return;
   state.me = me;
+  state.regionTitles = new Map(Object.entries(known?.region_titles ?? {}));
   setSites(sites, known?.other_regions);
 }
 
@@ -85,19 +89,34 @@ function showHeading(): void {
   scrollTo(0, 0);
 }
 
-function Links({ title, screens, current }: Group & { current?: Screen }) {
-  const listed = screens.filter((each) => each.icon);
-  if (listed.length === 0) return null;
-  return (
-    <div>
-      <small>{t(title)}</small>
-      {listed.map((each) => (
-        <a href={`#/${each.path}`} aria-current={each === current ? "page" : undefined}>
-          <Icon of={each.icon!} />
-          {t(each.title)}
-        </a>
-      ))}
-    </div>
+// More entries than this don't fit a laptop's screen.
+const unfoldedMax = 14;
+
+// A long menu shows one group at a time. Each new screen unfolds its own group.
+function Menu({ groups, current, leave }: { groups: Group[]; current?: Screen; leave: () => void }) {
+  const listed = ({ screens }: Group) => screens.filter((each) => each.icon);
+  const folds = groups.flatMap(listed).length > unfoldedMax;
+  const shown = groups.filter((group) => listed(group).length > 0);
+  const unfolded = shown.find((group) => current && group.screens.includes(current)) ?? shown[0];
+  const links = (group: Group) =>
+    listed(group).map((each) => (
+      <a href={`#/${each.path}`} aria-current={each === current ? "page" : undefined} onClick={leave}>
+        <Icon of={each.icon!} />
+        {t(each.title)}
+      </a>
+    ));
+  return shown.map((group) =>
+    folds ? (
+      <details key={`${group.title} ${current?.path}`} name="menu" open={group === unfolded}>
+        <summary>{t(group.title)}</summary>
+        {links(group)}
+      </details>
+    ) : (
+      <div>
+        <small>{t(group.title)}</small>
+        {links(group)}
+      </div>
+    ),
   );
 }
 
@@ -135,10 +154,8 @@ function Header({ groups, current }: { groups: Group[]; current?: Screen }) {
       </div>
       {me && (
         <>
-          <nav onClick={leave}>
-            {groups.map((group) => (
-              <Links {...group} current={current} />
-            ))}
+          <nav>
+            <Menu groups={groups} current={current} leave={leave} />
           </nav>
           <div class="account">
             <span>{me.person?.name || me.user}</span>

@@ -1,5 +1,5 @@
 // The state that all screens share. Code that changes it must call redraw().
-import type { Front, Me, News, RegionSum, Site } from "./types";
+import type { Front, Me, News, RegionSum, Schemas, Site } from "./types";
 
 // The token is stored by path, since a proxy may serve several sites on one host. The terminal shares the page's token.
 export const tokenKey = `token ${location.pathname.replace(/terminal$/, "")}`;
@@ -11,10 +11,11 @@ export const state = {
   sites: new Map<string, Site>(),
   otherRegions: [] as RegionSum[],
   sharedTitles: new Set<string>(),
+  regionTitles: new Map<string, Schemas["Translated"]>(),
   events: [] as News[],
   heard: Date.now(), // when the site last answered
   lost: false,
-  message: null as { text: string; undo?: () => void; isError?: boolean } | null,
+  message: null as { text: string; undo?: () => void; isError?: boolean; fades?: boolean } | null,
 };
 
 export const changes = new EventTarget();
@@ -28,8 +29,15 @@ export function refresh(): void {
   changes.dispatchEvent(new Event("refresh"));
 }
 
+// The message stays until the reader closes it, or chooses another screen.
 export function tell(text: string, undo?: () => void): void {
   state.message = { text, undo };
+  redraw();
+}
+
+// Says that something has succeeded. The message goes away by itself, unless it comes while nobody looks at the tab.
+export function tellDone(text: string): void {
+  state.message = { text, fades: !document.hidden };
   redraw();
 }
 

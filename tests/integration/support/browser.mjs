@@ -27,6 +27,8 @@ export async function arrive(address, device, locale) {
     window.shift = 0;
     const add = (list) => list.getEntries().forEach((each) => (window.shift += each.hadRecentInput ? 0 : each.value));
     new PerformanceObserver(add).observe({ type: "layout-shift" });
+    // A message of success fades by an animation. It is paused here, so that no step depends on how long it took.
+    addEventListener("animationstart", ({ target }) => target.matches(".message") && target.getAnimations()[0]?.pause());
     window.Notification = class {
       static permission = "granted";
       constructor(text) {
@@ -40,15 +42,25 @@ export async function arrive(address, device, locale) {
 }
 
 export const press = (name) => page.getByRole("button", { name, exact: true }).click();
-export const follow = (name) => page.getByRole("link", { name, exact: true }).first().click();
+export const follow = (name) => clickLink(page, { name, exact: true });
 export const fill = (name, text) => page.getByRole("textbox", { name }).fill(text);
 export const sees = (text, where = "main") => page.locator(where, { hasText: text }).first().waitFor();
+
+// A link of a long menu may lie in a folded group.
+async function clickLink(within, wanted) {
+  const link = within.getByRole("link", wanted);
+  const has = page.getByRole("link", { ...wanted, includeHidden: true });
+  const folded = page.locator("header nav details:not([open])", { has }).locator("summary:visible");
+  await link.or(folded).first().waitFor();
+  if ((await folded.count()) > 0) await folded.first().click();
+  await link.first().click();
+}
 
 // On a phone the navigation is behind a button.
 export async function navigate(name) {
   await page.locator("header nav").waitFor({ state: "attached" });
   if (await page.locator(".menu").isVisible()) await page.locator(".menu").click();
-  await page.locator("header nav").getByRole("link", { name }).first().click();
+  await clickLink(page.locator("header nav"), { name });
   await sees(name, "h1");
 }
 
@@ -126,6 +138,7 @@ export async function inspect(name) {
 
 export async function inspectEveryScreen(language) {
   for (const link of await page.locator("header nav a").all()) {
+    if (await link.evaluate((each) => each.parentNode.matches("details:not([open])"))) await link.locator("xpath=../summary").click();
     await link.click();
     await sees(await link.textContent(), "h1");
     await inspect(`${(await link.getAttribute("href")).slice(2)}-${language}`);

@@ -2,14 +2,20 @@ import type { ComponentChildren as Children } from "preact";
 import { useState } from "preact/hooks";
 import { Choice, Field, Figure } from ".";
 import { change } from "../api";
-import { tell } from "../state";
+import { tell, tellDone } from "../state";
 import { cost, money, priced, t, type Text } from "../text";
 import { asAmount } from "../typed";
 import { Guarded } from "./guarded";
 
+export function tellRecorded(wasRepeated: boolean): void {
+  if (wasRepeated) tell(t("recordedBefore"));
+  else tellDone(t("recorded"));
+}
+
 export async function record(path: string, body: unknown = {}): Promise<void> {
   const { repeated, unlimited } = await change<{ repeated: boolean; unlimited?: string[] }>("POST", path, body);
-  tell(unlimited?.length ? t("budgetNoLimit", unlimited.join(", ")) : t(repeated ? "recordedBefore" : "recorded"));
+  if (unlimited?.length) return tell(t("budgetNoLimit", unlimited.join(", ")));
+  tellRecorded(repeated);
 }
 
 export interface Input {

@@ -1,6 +1,6 @@
 // A text to be copied, and a link or token that is shown only once.
 import { useRef } from "preact/hooks";
-import { tell } from "../state";
+import { tellDone } from "../state";
 import { t, type Text } from "../text";
 
 interface Props {
@@ -13,7 +13,7 @@ export function Copyable({ label, value }: Props) {
   // Uses execCommand, because a page without TLS has no navigator.clipboard.
   const copy = () => {
     field.current?.select();
-    if (document.execCommand("copy")) tell(t("copied"));
+    if (document.execCommand("copy")) tellDone(t("copied"));
   };
   return (
     <div class="row filters">

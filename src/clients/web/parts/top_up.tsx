@@ -1,6 +1,7 @@
 // How an organisation tops up, and the transfers that it has announced to the operator.
 import { Panel, Table } from ".";
 import { change, useAnswer } from "../api";
+import { tell } from "../state";
 import { cost, moment, priced, t } from "../text";
 import type { Organisation, Schemas } from "../types";
 import { Guarded } from "./guarded";
@@ -22,7 +23,7 @@ export function HowToTopUp({ id }: { id: string }) {
       question={currency ? t("withRemark", t("topUpAnnounce"), priced("", currency)) : undefined}
       class="primary"
       inputs={{ amount: amountInput }}
-      send={(values) => change("POST", path, { ...values, reference }, t("topUpAnnounced", reference))}
+      send={(values) => change("POST", path, { ...values, reference }).then(() => tell(t("topUpAnnounced", reference)))}
     >
       <Particulars of={{ ...account, transferReference: reference }} />
     </Act>

@@ -4,7 +4,7 @@ import { post, report } from "../api";
 import { sum } from "../capacity";
 import { Field } from "../parts";
 import { Guarded } from "../parts/guarded";
-import { refresh, state, tell } from "../state";
+import { refresh, state, tell, tellDone } from "../state";
 import { amount, listed, sentence, t } from "../text";
 import type { Job, Reason, Reply } from "../types";
 
@@ -47,7 +47,8 @@ function carryOut(act: Act, counts: Map<string, number>, reason = ""): void {
     const undo = () => carryOut(act === "hold" ? "release" : "hold", done);
     const problems = [...answer.failed, ...(answer.still_waits ?? [])].slice(0, 3).map(said);
     const text = [t(`done_${act}`, amount(sum([...done.values()], Number))), ...problems].join(" ");
-    tell(text, act === "cancel" || done.size === 0 ? undefined : undo);
+    if (act === "cancel" && problems.length === 0) tellDone(text);
+    else tell(text, act === "cancel" || done.size === 0 ? undefined : undo);
     refresh();
   }, report);
 }

@@ -6,7 +6,7 @@ import { Guarded } from "../parts/guarded";
 import { loanText } from "../parts/lending";
 import { Act, amountInput, costs, paymentInputs, record, Sums } from "../parts/money";
 import { endOf, FirstPage, type Paper, subjectOf } from "../parts/paper";
-import { state, tell } from "../state";
+import { state, tellDone } from "../state";
 import { cents, cost, listed, moment, money, priced, siteName, span, t } from "../text";
 import type { Bill, BillAct, BillList, Charge } from "../types";
 
@@ -22,7 +22,7 @@ function signers(bill: Bill): string {
 // To close bills "until now", send a future time: the site replaces it with the present by its own clock.
 async function closeBills({ until, ...rest }: Record<string, string>) {
   const { bills } = await change<BillList>("POST", "bills", { ...rest, until_ms: until && Date.now() + 86_400_000 });
-  tell(t(bills.length > 0 ? "billsClosed" : "billsNothing", bills.length));
+  tellDone(t(bills.length > 0 ? "billsClosed" : "billsNothing", bills.length));
 }
 
 async function chargesOf(bill: Bill) {

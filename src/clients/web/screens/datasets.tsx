@@ -7,7 +7,7 @@ import { sortOut } from "../left_out";
 import { Field, Panel, Pending, Table } from "../parts";
 import { Guarded } from "../parts/guarded";
 import { Icon } from "../parts/icon";
-import { redraw, refresh, state, tell } from "../state";
+import { redraw, refresh, state, tell, tellDone } from "../state";
 import { amount, bytes, moment, t, type Text } from "../text";
 import { plain } from "../typed";
 import type { Reply } from "../types";
@@ -46,7 +46,7 @@ async function start({ user, files, name: typed }: Picked): Promise<void> {
   refresh();
   if (picked?.upload !== upload) return;
   setPicked(error ? { user, files, name, problem: error.message } : undefined);
-  if (state.me?.user === user) tell(error ? t("uploadFailed", name) : t("uploadDone", name));
+  if (state.me?.user === user) (error ? tell : tellDone)(t(error ? "uploadFailed" : "uploadDone", name));
 }
 
 async function pickFrom(chosen: File[], name?: string): Promise<void> {

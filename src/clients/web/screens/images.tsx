@@ -7,7 +7,7 @@ import { FolderUpload } from "../folder_upload";
 import { Field, Panel, Pending, Table } from "../parts";
 import { Dialog, Guarded } from "../parts/guarded";
 import { Icon } from "../parts/icon";
-import { redraw, refresh, state, tell } from "../state";
+import { redraw, refresh, state, tell, tellDone } from "../state";
 import { bytes, listed, t } from "../text";
 import { plain } from "../typed";
 import type { Schemas } from "../types";
@@ -29,7 +29,8 @@ async function uploadImage(file: File, name: string, added?: Added): Promise<voi
   const error = await upload.run().catch((error: Error) => error);
   clearInterval(timer);
   upload = undefined;
-  tell(error ? t("notUploaded", file.name, error.message) : t("imageReady", name));
+  if (error) tell(t("notUploaded", file.name, error.message));
+  else tellDone(t("imageReady", name));
   if (!error) added?.(name);
   refresh();
 }
@@ -57,7 +58,7 @@ function FromRegistry({ registries, added }: { registries: string[]; added?: Add
       .catch(explainRefusal)
       .finally(() => setBusy(false));
     setForm(blank);
-    tell(t("imageReady", name));
+    tellDone(t("imageReady", name));
     added?.(name);
   };
   return (

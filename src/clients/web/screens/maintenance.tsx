@@ -3,7 +3,7 @@ import { useState } from "preact/hooks";
 import { change } from "../api";
 import { Field } from "../parts";
 import { Guarded } from "../parts/guarded";
-import { state, tell } from "../state";
+import { state, tellDone } from "../state";
 import { moment, t } from "../text";
 import type { Reply, Site } from "../types";
 import { GuestsLeft } from "./site_acts";
@@ -34,7 +34,7 @@ export function Drain() {
 // The request either ends a drain or cancels the next maintenance window. The answer says which.
 async function resume(): Promise<void> {
   const { cancelled_window: cancelled } = await change<Reply<"resume_site">>("POST", "site/resume", {});
-  tell(cancelled ? t("windowCancelled", moment(cancelled.from)) : t("resumed"));
+  tellDone(cancelled ? t("windowCancelled", moment(cancelled.from)) : t("resumed"));
 }
 
 function withReason(text: string, time?: Window | null): string {

@@ -4,8 +4,8 @@ import { get, request, save, useAnswer } from "../api";
 import type { City, Voucher } from "../money";
 import { Figure, Panel, Pending, State, Table } from "../parts";
 import { Guarded } from "../parts/guarded";
-import { Act, costs, record } from "../parts/money";
-import { refresh, tell } from "../state";
+import { Act, costs, record, tellRecorded } from "../parts/money";
+import { refresh, tell, tellDone } from "../state";
 import { cost, listed, t, type Text } from "../text";
 import { plain } from "../typed";
 import type { Organisation } from "../types";
@@ -16,7 +16,7 @@ export function AddVoucher() {
   const run = async () => {
     if (!file) throw new Error(t("voucherAddHelp"));
     const { repeated } = await (await request("vouchers", { method: "POST", body: file.slice(0, 64 << 10) })).json();
-    tell(t(repeated ? "recordedBefore" : "recorded"));
+    tellRecorded(repeated);
     setFile(undefined);
     refresh();
   };
@@ -47,7 +47,7 @@ async function exportClaim(id: string, period: string) {
   const file = await (await request(`vouchers/${id}/claim?${query}`, { signal: null })).blob();
   const { total, waiting, currency } = JSON.parse(await file.text()).claim;
   save(file, `claim-${id}-${period}.json`);
-  tell(t(Number(waiting) ? "claimPartly" : "claimDone", ...costs(currency, total, waiting)));
+  (Number(waiting) ? tell : tellDone)(t(Number(waiting) ? "claimPartly" : "claimDone", ...costs(currency, total, waiting)));
 }
 
 function VoucherActs({ id, city, year, state }: Voucher) {
