@@ -324,8 +324,8 @@ long_tutorial() (
 long_planning() {
   setup_tests; build
   HANSA_PROGRAMS="$build_dir/bin" python3 -B tests/integration/page/test_plan_capacity.py
-  cp "$build_dir/screenshots/month-en.png" docs/operators/pictures/capacity-en.png
-  cp "$build_dir/screenshots/month-zh-desk.png" docs/operators/pictures/capacity-zh.png
+  cp "$build_dir/screenshots/city-en-desk.png" docs/operators/pictures/capacity-en.png
+  cp "$build_dir/screenshots/city-zh-desk.png" docs/operators/pictures/capacity-zh.png
   python3 -B tests/bench/capacity_history.py
 }
 

@@ -1,6 +1,8 @@
 // The federation's history of supply and demand, and how its figures and times are written.
 import { useRef } from "preact/hooks";
 import { type Answer, get, useAnswer } from "./api";
+import { grouped, sum } from "./capacity";
+import { modelName } from "./cards";
 import { amount, language, t } from "./text";
 import type { Schemas } from "./types";
 
@@ -36,7 +38,47 @@ export function percent(share: number | null): string {
 export const day = { month: "short", day: "numeric" } as const;
 export const hour = { hour: "2-digit", minute: "2-digit", hourCycle: "h23" } as const;
 
-// Formats a time in the zone of the site's bills, by which a report's days are cut, and not in the reader's zone.
-export function siteTime(report: Report, at: number, parts: Intl.DateTimeFormatOptions): string {
-  return new Date(at + report.utc_offset_minutes * 60_000).toLocaleString(language, { ...parts, timeZone: "UTC" });
+// Minutes ahead of UTC. A report's days are cut in the zone of the site's bills. Undefined is the reader's zone.
+export type Zone = number | undefined;
+
+export function timeIn(zone: Zone, at: number, parts: Intl.DateTimeFormatOptions): string {
+  if (zone === undefined) return new Date(at).toLocaleString(language, parts);
+  return new Date(at + zone * 60_000).toLocaleString(language, { ...parts, timeZone: "UTC" });
+}
+
+// "UTC+8", "UTC-3:30".
+export function zoneName(zone: Zone = -new Date().getTimezoneOffset()): string {
+  const [hours, minutes] = [Math.floor(Math.abs(zone) / 60), Math.abs(zone) % 60];
+  return `UTC${zone < 0 ? "-" : "+"}${hours}${minutes ? `:${String(minutes).padStart(2, "0")}` : ""}`;
+}
+
+// "Dec 1, 2026, 00:00" and the last minute of a period, in the site's zone.
+export function endsOf({ utc_offset_minutes }: Report, from_ms: number, until_ms: number): string[] {
+  return [from_ms, until_ms - 1].map((at) => timeIn(utc_offset_minutes, at, { year: "numeric", ...day, ...hour }));
+}
+
+// The row that sums up a report: all accelerators, or the cores where there are none or they were chosen.
+export function mainRow({ total, models }: Report): Row {
+  return (!total.units && models.find((each) => each.model === "cpu")) || total;
+}
+
+const otherModels = new Map([["cpu", "cores"], ["any", "planAnyModel"], ["other", "planOtherModels"]] as const);
+
+export function modelOf({ model }: { model: string }): string {
+  const text = otherModels.get(model as "cpu");
+  return text ? t(text) : modelName(model);
+}
+
+export function unitsOf(model: string, count: number | null | undefined): string {
+  return typeof count === "number" ? t(model === "cpu" ? "planCoreCount" : "planCardCount", figure(count)) : t("planUnknown");
+}
+
+// "short for 12 hours, 96 cards missing at the peak"
+export function shortageText(model: string, { short_hours, peak_missing }: Row | Step): string {
+  const hours = t("planShortFor", figure(short_hours));
+  return peak_missing ? hours + t("commaMark") + t("planMissing", unitsOf(model, peak_missing)) : hours;
+}
+
+export function costsOf({ spending }: Pick<Report, "spending">): Record<string, number> {
+  return Object.fromEntries(grouped(spending, (each) => each.currency).map(([name, all]) => [name, sum(all, (each) => each.cost)]));
 }

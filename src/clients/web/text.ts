@@ -163,9 +163,13 @@ export function siteName(site: string | null): string {
   return site && title !== site && state.sharedTitles.has(title) ? t("withRemark", title, site) : title;
 }
 
+export function regionName(region: string): string {
+  return state.regionTitles.get(region)?.[language === "zh" ? "zh" : "en"] ?? region;
+}
+
 // A site, or for a centre the region behind it: "cn/west/gansu through wujiang".
 export function placeName(site: string | null, region?: string): string {
-  return region ? t("regionThrough", region, siteName(site)) : siteName(site);
+  return region ? t("regionThrough", regionName(region), siteName(site)) : siteName(site);
 }
 
 // The name to show for an organisation's budget, which is given as "3fa91c07:vision" or as "vision".

@@ -18,11 +18,23 @@ await run({
     await open(`http://127.0.0.1:${world.port}/`);
     await page.evaluate((token) => localStorage.setItem("token /", token), world.token);
     await page.reload();
-    await sees("In use at all sites8 / 8");
+    await sees(/In use at all sitesNVIDIA A1008 \/ 8.*40 waiting/, "section");
     await sees("Waiting at all sites40 cards");
     await sees("Used:", ".timeline");
     assert.equal(await page.locator(".chart").count(), 1);
     await examine("hub");
+  },
+  async "its chart is in the reader's time zone, as its events are, and names that zone"() {
+    const emulation = await page.context().newCDPSession(page);
+    await emulation.send("Emulation.setTimezoneOverride", { timezoneId: "Asia/Kolkata" });
+    const [from_ms, until_ms] = ["00:00", "03:00"].map((time) => Date.parse(`2026-12-01T${time}Z`));
+    const json = { ...(await api("capacity/history?since=24h")), from_ms, until_ms, utc_offset_minutes: 480 };
+    await page.route("**/v1/capacity/history*", (route) => route.fulfill({ json }));
+    await page.reload();
+    await sees("Times in UTC+5:30", "section .heading");
+    await sees("05:30", ".time-tick");
+    assert.equal(await page.locator(".time-tick").last().textContent(), "08:30");
+    await page.unroute("**/v1/capacity/history*");
   },
   async "one screen has the API's figures, and says that they are simulated"() {
     await navigate("Supply and demand");
@@ -42,6 +54,42 @@ await run({
     await print("zh");
     await inspect("month-zh");
     await press("English");
+  },
+  async "the headline, the chart, the shortages and the CSV follow the chosen region and model"() {
+    await choose("Region", { label: "Suzhou (cn/east/suzhou)" });
+    await choose("Model", { label: "NVIDIA H800" });
+    await page.reload();
+    const { total, models } = await api("capacity/history?since=30d&region=cn/east/suzhou&model=nvidia-h800");
+    await sees("Suzhou (cn/east/suzhou) · NVIDIA H800 · Means", ".planning p");
+    await sees(`PFLOPS ${total.units} cards`, ".cards");
+    await sees(`Capacity: ${total.pflops.toFixed(total.pflops < 100 ? 1 : 0).replace(/\.0$/, "")}`, ".timeline");
+    await sees(`${models[0].peak_missing} cards missing at the peak`, ".timeline");
+    assert.equal(await page.locator(".timeline").count(), 2);
+    assert.doesNotMatch(await page.locator(".planning").innerText(), /west/);
+    assert.deepEqual(await page.locator(".places h3").evaluateAll((all) => all.map((each) => each.firstChild.data)), ["Suzhou"]);
+    const table = readFileSync(await downloaded("Download CSV"), "utf8");
+    assert.match(table, /cn\/east\/suzhou,nvidia-h800/);
+    assert.doesNotMatch(table, /a100|gansu|shanghai/);
+    await choose("Region", "cn/west/gansu");
+    await sees("Nothing was recorded for this region and model");
+    await choose("Model", "");
+    await sees("Most often shortNone", ".cards");
+    await choose("Region", "cn/east/suzhou");
+  },
+  async "a week is compared with the week before, but a month's cost not with that of one day"() {
+    await sees("Shortages and costs are therefore not compared", ".comparison");
+    await sees(/^Cost.*CNY–$/, ".comparison tr");
+    await choose("Period", "7d");
+    await sees(/^Cost.*CNY[+−][\d,.]+ CNY$/, ".comparison tr");
+    await sees(/^Used\d+%\d+%([+−]\d+ points|Unchanged)$/, ".comparison tr");
+    await choose("Period", "30d");
+    await sees("therefore not compared", ".comparison");
+    await inspect("city-en");
+    await press("中文");
+    await sees("苏州（cn/east/suzhou）", ".planning p");
+    await inspect("city-zh");
+    await press("English");
+    await choose("Region", "");
   },
   async "the address keeps the choice, and the time before the history is a gap"() {
     await choose("Period", "365d");
@@ -69,6 +117,7 @@ await run({
     await navigate("Sites");
     await page.reload();
     await sees("25%", ".ring");
+    await sees("Test region", ".legend");
     await sees("2 / 80 free6 unavailable", "td");
   },
   async "other regions are sums beside the federation's figures, with the work that went through each centre"() {
@@ -86,7 +135,7 @@ await run({
     await page.reload();
     await sees(/qinghai.*96 \/ 4,096.*jiangsu/, "tr");
     await sees(/jiangsu712 \(3\)45 \(0\)/, "tr");
-    await sees(/In use at all sites\d \/ 8\D/, ".cards");
+    await sees(/^NVIDIA A100\d \/ 8\d free/, ".model-bars");
     await examine("centres-en");
     await navigate("Supply and demand");
     await sees(/qinghai.*1,278 PFLOPS/, "tr");

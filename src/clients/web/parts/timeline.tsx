@@ -1,7 +1,7 @@
 // Pictures of a capacity report over its period. Time without a figure stays grey, so that it can't be read as zero.
 import type { ComponentChildren as Children } from "preact";
 import { useState } from "preact/hooks";
-import { day, figure, hour, type Measure, measures, type Report, type Row, siteTime, type Step } from "../capacity_report";
+import { day, figure, hour, mainRow, type Measure, measures, modelOf, type Report, type Row, shortageText, type Step, timeIn, type Zone } from "../capacity_report";
 import { amount, t } from "../text";
 import { timeTicks, valueTicks } from "./chart";
 import { useWidth } from "./width";
@@ -11,6 +11,7 @@ const [left, right, dayMs] = [44, 18, 86_400_000];
 interface TimelineProps {
   report: Report;
   row: Row;
+  zone: Zone;
   height: number;
   caption: (pointed?: Step) => Children;
   draw: (columns: Columns, end: number) => Children;
@@ -18,7 +19,7 @@ interface TimelineProps {
 // Returns an SVG path with one column for each step, leaving out the steps for which `top` gives null.
 type Columns = (top: (step: Step) => number | null) => string;
 
-function Timeline({ report, row, height, caption, draw }: TimelineProps) {
+function Timeline({ report, row, zone, height, caption, draw }: TimelineProps) {
   const { box, width } = useWidth();
   const [pointed, point] = useState<Step>();
   const { from_ms, until_ms, step_s } = report;
@@ -27,14 +28,14 @@ function Timeline({ report, row, height, caption, draw }: TimelineProps) {
   const endOf = (step: Step) => x(step.at_ms + step_s * 1000);
   const columns: Columns = (top) =>
     steps.map((step) => (top(step) === null ? "" : `M${x(step.at_ms)} ${height}V${top(step)}H${endOf(step)}V${height}z`)).join("");
-  const ticks = timeTicks(from_ms, until_ms, Math.max(1, (end - left) / 90), -report.utc_offset_minutes);
+  const ticks = timeTicks(from_ms, until_ms, Math.max(1, (end - left) / 90), zone === undefined ? zone : -zone);
   const label = (at: number) =>
-    siteTime(report, at, period > 400 * dayMs ? { dateStyle: "short" } : siteTime(report, at, hour) === "00:00" ? day : hour);
+    timeIn(zone, at, period > 400 * dayMs ? { dateStyle: "short" } : timeIn(zone, at, hour) === "00:00" ? day : hour);
   return (
     <figure class="chart timeline">
       <figcaption class="row">
         {caption(pointed)}
-        <small>{pointed && siteTime(report, pointed.at_ms, { ...day, ...hour })}</small>
+        <small>{pointed && timeIn(zone, pointed.at_ms, { ...day, ...hour })}</small>
       </figcaption>
       <div ref={box}>
         <svg
@@ -60,7 +61,10 @@ function Timeline({ report, row, height, caption, draw }: TimelineProps) {
 }
 
 // Waiting work lies on top of the use, so demand beyond the capacity stands out.
-export function SupplyChart({ report, row, measure }: { report: Report; row: Row; measure: Measure }) {
+// Where no peak speed is known, the chart counts cards, not PFLOPS.
+export function SupplyChart({ report, zone, measure: wanted }: { report: Report; zone: Zone; measure: Measure }) {
+  const row = mainRow(report);
+  const measure = row.pflops ? wanted : "cards";
   const height = 180;
   const [all, used, waiting] = measures[measure];
   const demand = (step: Step) => (step[used] ?? 0) + (step[waiting] ?? 0);
@@ -99,16 +103,18 @@ export function SupplyChart({ report, row, measure }: { report: Report; row: Row
       <path class="use" d={columns((step) => y(step[used]))} />
     </>
   );
-  return <Timeline {...{ report, row, height, caption, draw }} />;
+  return <Timeline {...{ report, row, zone, height, caption, draw }} />;
 }
 
 // A column's height is the share of its time step in which this model of card was in short supply.
-export function ShortageStrip({ report, row, name }: { report: Report; row: Row; name: string }) {
+export function ShortageStrip({ report, row }: { report: Report; row: Row }) {
   const height = 24;
+  const peak = row.points?.find((step) => step.peak_missing && step.peak_missing === row.peak_missing);
   const top = ({ short_hours }: Step) => (short_hours ? (height - 3) * (1 - (short_hours * 3600) / report.step_s) : null);
   const caption = (shown: Step | Row = row) => (
     <>
-      <strong>{name}</strong> {t("planShortFor", figure(shown.short_hours))}
+      <strong>{modelOf(row)}</strong> {shortageText(row.model, shown)}
+      {shown === row && peak && <small>{timeIn(report.utc_offset_minutes, peak.at_ms, report.step_s < 86_400 ? { ...day, ...hour } : day)}</small>}
     </>
   );
   const draw = (columns: Columns) => (
@@ -118,5 +124,5 @@ export function ShortageStrip({ report, row, name }: { report: Report; row: Row;
       <path class="demand" d={columns(top)} />
     </>
   );
-  return <Timeline {...{ report, row, height, caption, draw }} />;
+  return <Timeline {...{ report, row, height, caption, draw }} zone={report.utc_offset_minutes} />;
 }

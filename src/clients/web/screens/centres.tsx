@@ -2,13 +2,13 @@
 import { modelName } from "../cards";
 import { Panel, Table } from "../parts";
 import { state } from "../state";
-import { amount, listed, siteName, t } from "../text";
+import { amount, listed, regionName, siteName, t } from "../text";
 import type { RegionSum, Site } from "../types";
 
 export function OtherRegions() {
   if (state.otherRegions.length === 0) return null;
   const cells = (row: RegionSum) => [
-    row.region || "–",
+    regionName(row.region) || "–",
     row.model === "cpu" ? t("cores") : modelName(row.model),
     `${amount(row.units_free)} / ${amount(row.units)}`,
     row.tflops > 0 ? amount(row.tflops / 1000, 1) : "–",

@@ -6,7 +6,7 @@ import { Panel } from "../parts";
 import { Ring, ringCaption, ringRadius as radius } from "../parts/ring";
 import { useWidth } from "../parts/width";
 import { state } from "../state";
-import { amount, listed, siteName, t } from "../text";
+import { amount, listed, regionName, siteName, t } from "../text";
 import type { Job, JobList, Site } from "../types";
 import { SiteTiles } from "./site_tiles";
 
@@ -131,7 +131,7 @@ function Picture({ self, others, jobs }: { self: Site; others: Site[]; jobs: Job
       <ul class="legend">
         {regions.map(([region, all]) => (
           <li class={tint(region)}>
-            {region || t("anyRegion")}
+            {regionName(region) || t("anyRegion")}
             <small>{regionSum(all.flatMap((node) => node.sites))}</small>
           </li>
         ))}

@@ -1,11 +1,13 @@
 // A hub's jobs run at other sites, so its overview shows the federation's load.
-import { loadOf, sum } from "../capacity";
-import { useReport } from "../capacity_report";
-import { Figure, Meter, Panel, Pending } from "../parts";
+import { openPools, sum } from "../capacity";
+import { useReport, zoneName } from "../capacity_report";
+import { Figure, Panel, Pending } from "../parts";
+import { SupplyChart } from "../parts/timeline";
 import { state } from "../state";
 import { amount, t } from "../text";
 import type { Site } from "../types";
-import { Simulated, UseOverTime } from "./planning";
+import { ModelBars } from "./model_bars";
+import { Simulated } from "./planning";
 
 // 2 for a site with accelerators, 1 for one with only cores, and 0 for one without machines.
 function equipmentOf(site?: Site): number {
@@ -18,28 +20,47 @@ export function isHub(): boolean {
   return [...state.sites.values()].some((site) => equipmentOf(site) > own);
 }
 
-export function HubFigures() {
+// The federation's pools and waiting work: of accelerators, or of cores if it has none.
+function federationLoad() {
   const sites = [...state.sites.values()].filter((site) => !site.is_centre && ["alive", "suspect"].includes(site.state));
-  const { count, units } = loadOf(sites);
   const hasCards = sites.some((site) => site.pools.some((pool) => pool.accelerators_per_node > 0));
+  const pools = openPools(sites).filter((pool) => pool.accelerators_per_node > 0 === hasCards);
   const waiting = sites.flatMap((site) => site.waiting ?? []).filter((each) => (each.model !== "cpu") === hasCards);
+  return { hasCards, pools, waiting, knowsWaiting: sites.every((site) => site.waiting) };
+}
+
+export function HubBars() {
+  const { pools, waiting } = federationLoad();
+  return <ModelBars title="hubBusy" pools={pools} waiting={waiting} />;
+}
+
+export function HubWaiting() {
+  const { hasCards, waiting, knowsWaiting } = federationLoad();
   return (
-    <>
-      <Figure label="hubBusy">{units > 0 ? <Meter value={count} max={units} /> : t("planUnknown")}</Figure>
-      <Figure label="hubWaiting">
-        {sites.some((site) => !site.waiting) && "≥ "}
-        {t(hasCards ? "planCardCount" : "planCoreCount", amount(sum(waiting, (each) => each.units)))}
-      </Figure>
-    </>
+    <Figure label="hubWaiting">
+      {!knowsWaiting && "≥ "}
+      {t(hasCards ? "planCardCount" : "planCoreCount", amount(sum(waiting, (each) => each.units)))}
+    </Figure>
   );
+}
+
+// The overview shows all times in the reader's zone, as its table of events does.
+export function ReadersZone() {
+  return <small>{t("timesIn", zoneName())}</small>;
 }
 
 export function HubDay() {
   const answer = useReport("since=24h");
+  const tools = (
+    <span class="row">
+      <ReadersZone />
+      <a href="#/capacity">{t("planTitle")}</a>
+    </span>
+  );
   return (
-    <Panel title="hubDay" tools={<a href="#/capacity">{t("planTitle")}</a>}>
+    <Panel title="hubDay" tools={tools}>
       {answer.value && <Simulated {...answer.value} />}
-      {answer.value ? <UseOverTime report={answer.value} measure="cards" /> : <Pending answer={answer} />}
+      {answer.value ? <SupplyChart report={answer.value} zone={undefined} measure="cards" /> : <Pending answer={answer} />}
     </Panel>
   );
 }

@@ -1,5 +1,5 @@
 // All screens. To add one: its file, its line here and in manual_pages.ts, and its texts in texts/.
-// The first view has a budget of bytes, so a screen that only operators open goes into operators.ts.
+// The first view has a budget of bytes, so a screen that only operators and readers open goes into operators.ts.
 import type { FunctionComponent } from "preact";
 import type { IconName } from "../parts/icon";
 import { siteName, type Text } from "../text";
@@ -17,9 +17,7 @@ import { Money } from "./money";
 import { MyOrganisation, Registration } from "./my_organisation";
 import { NewJob } from "./new_job";
 import { fetched, onDemand } from "./on_demand";
-import { Overview } from "./overview";
 import { Apply } from "./passwords";
-import { Planning } from "./planning";
 import { Platform } from "./platform";
 import { Rentals } from "./rentals";
 import { SiteScreen } from "./site";
@@ -27,8 +25,6 @@ import { Join, SignIn } from "./sign_in";
 import { Sites } from "./sites";
 import { StatementScreen, MyStatement } from "./statement";
 import { Account, Tokens } from "./tokens";
-import { TrustScreen } from "./trust";
-import { Vouchers } from "./vouchers";
 
 // A visitor has not signed in. A newcomer has, but belongs to no approved organisation.
 type Role = Me["role"] | "visitor" | "newcomer" | "member" | "administrator";
@@ -51,7 +47,7 @@ const locals: Role[] = ["operator", "user", "reader"];
 const submitters: Role[] = ["operator", "user", ...company];
 
 const site: Screen[] = [
-  { path: "overview", title: "overview", icon: "gauge", roles: ["operator", "reader"], View: Overview },
+  { path: "overview", title: "overview", icon: "gauge", roles: ["operator", "reader"], View: onDemand("Overview") },
   {
     path: "sites",
     title: "sites",
@@ -61,10 +57,10 @@ const site: Screen[] = [
     Detail: SiteScreen,
     nameOf: siteName,
   },
-  { path: "capacity", title: "planTitle", icon: "chart", roles: ["operator", "reader"], View: Planning },
+  { path: "capacity", title: "planTitle", icon: "chart", roles: ["operator", "reader"], View: onDemand("Planning") },
   { path: "nodes", title: "nodesTitle", icon: "box", roles: ["operator"], View: onDemand("Nodes") },
   { path: "prices", title: "prices", icon: "tag", roles: ["operator"], View: onDemand("Prices") },
-  { path: "trust", title: "trust", icon: "shield", roles: ["operator"], View: TrustScreen },
+  { path: "trust", title: "trust", icon: "shield", roles: ["operator"], View: onDemand("TrustScreen") },
   { path: "tokens", title: "allTokens", icon: "key", roles: ["operator"], View: Tokens },
   { path: "audit", title: "audit", icon: "page", roles: ["operator"], View: onDemand("Audit") },
 ];
@@ -120,7 +116,7 @@ const business: Screen[] = [
   },
   { path: "statement", title: "statement", roles: ["operator"], platform: true, View: onDemand("Funds"), Detail: StatementScreen },
   { path: "selling", title: "selling", icon: "tag", roles: ["operator"], platform: true, View: onDemand("Selling") },
-  { path: "vouchers", title: "vouchers", icon: "ticket", roles: ["operator"], platform: true, View: Vouchers },
+  { path: "vouchers", title: "vouchers", icon: "ticket", roles: ["operator"], platform: true, View: onDemand("Vouchers") },
   { path: "money", title: "money", icon: "wallet", roles: ["operator"], View: Money },
   { path: "bills", title: "bills", icon: "page", roles: ["operator"], View: onDemand("Bills"), Detail: onDemand("BillScreen"), nameOf: String },
   { path: "rentals", title: "rentals", icon: "home", roles: ["operator"], View: Rentals },

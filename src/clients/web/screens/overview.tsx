@@ -5,18 +5,21 @@ import { Figure, Meter, Panel, Pending, Table } from "../parts";
 import { Chart } from "../parts/chart";
 import { state } from "../state";
 import { amount, bytes, moment, sentence, siteName, t, type Text, word } from "../text";
-import type { JobList, Organisation, Reason, Sample, Status, Trust } from "../types";
+import type { JobList, Organisation, Pool, Reason, Sample, Status, Trust } from "../types";
 import { OtherRegions, PassedRuns } from "./centres";
 import { Federation } from "./federation";
-import { HubDay, HubFigures, isHub } from "./hub_load";
+import { HubBars, HubDay, HubWaiting, isHub, ReadersZone } from "./hub_load";
 import { Drain, Maintenance } from "./maintenance";
+import { ModelBars } from "./model_bars";
 import { SiteTable } from "./sites";
 import { Steps } from "./steps";
 
+function ownPools(accelerators: boolean): Pool[] {
+  return (state.sites.get(state.me!.site)?.pools ?? []).filter((pool) => pool.accelerators_per_node > 0 === accelerators);
+}
+
 function unitsOf(accelerators: boolean): { busy: number; all: number } {
-  const pools = (state.sites.get(state.me!.site)?.pools ?? []).filter(
-    (pool) => pool.accelerators_per_node > 0 === accelerators,
-  );
+  const pools = ownPools(accelerators);
   return {
     busy: sum(pools, (pool) => pool.units_used ?? 0),
     all: sum(pools, (pool) => pool.units),
@@ -107,9 +110,10 @@ export function Overview() {
   );
   if (!answer.value) return <Pending answer={answer} />;
   const [status, unknown, trust, { samples }] = answer.value;
+  const cores = unitsOf(false);
   const kinds = [
     { label: "busyAccelerators", of: "accelerators_busy", ...unitsOf(true) },
-    { label: "busyCores", of: "cores_busy", ...unitsOf(false) },
+    { label: "busyCores", of: "cores_busy", ...cores },
   ] as const;
   const present = kinds.filter((kind) => kind.all > 0);
   const showsOwnLoad = !isHub() || samples.some((each) => each.cores_busy > 0);
@@ -123,13 +127,14 @@ export function Overview() {
   return (
     <>
       <Condition status={status} />
+      {isHub() ? <HubBars /> : <ModelBars title="busyAccelerators" pools={ownPools(true)} />}
       <dl class="cards">
-        {isHub() && <HubFigures />}
-        {present.map(({ label, busy, all }) => (
-          <Figure label={label}>
-            <Meter value={busy} max={all} />
+        {isHub() && <HubWaiting />}
+        {cores.all > 0 && (
+          <Figure label="busyCores">
+            <Meter value={cores.busy} max={cores.all} />
           </Figure>
-        ))}
+        )}
         {present.length > 0 && <Figure label="running">{amount(status.runs_here)}</Figure>}
         {showsOwnLoad && <Figure label="waiting">{amount(status.jobs_pending)}</Figure>}
         <Figure label="disk">{bytes(status.disk_free_bytes)}</Figure>
@@ -140,7 +145,7 @@ export function Overview() {
       <PassedRuns />
       {isHub() && <HubDay />}
       {showsOwnLoad && (
-        <Panel title="day">
+        <Panel title="day" tools={<ReadersZone />}>
           <div class="columns">
             {present.map(({ label, of, all }) => chart(label, of, all))}
             {chart("waiting", "waiting")}

@@ -1,32 +1,23 @@
 // For a city's planner: what the federation has, how much was used, what was short, and what it cost.
 import { download, report as reportError } from "../api";
 import { grouped, sum } from "../capacity";
-import { day, figure, hour, type Measure, percent, type Report, type Row, siteTime, useReport } from "../capacity_report";
-import { modelName } from "../cards";
+import { costsOf, endsOf, figure, mainRow, type Measure, modelOf, percent, type Report, type Row, shortageText, unitsOf, useReport, zoneName } from "../capacity_report";
 import { Choice, Empty, Field, Figure, Panel, Pending, Table } from "../parts";
 import { filter, queryOf } from "../parts/filters";
 import { monthsUpTo } from "../parts/money";
 import { ShortageStrip, SupplyChart } from "../parts/timeline";
 import { state } from "../state";
-import { amount, cost, listed, siteName, span, t } from "../text";
+import { cost, listed, regionName, siteName, span, t } from "../text";
 import { PassedRuns } from "./centres";
-
-const otherModels = new Map([["cpu", "cores"], ["any", "planAnyModel"], ["other", "planOtherModels"]] as const);
-
-function modelOf({ model }: { model: string }): string {
-  const text = otherModels.get(model as "cpu");
-  return text ? t(text) : modelName(model);
-}
+import { Comparison } from "./planning_comparison";
 
 function sizeOf(row: Row, measure: Measure): string {
-  if (row.model === "cpu") return t("planCoreCount", figure(row.units));
-  return measure === "pflops" && row.pflops ? `${figure(row.pflops)} PFLOPS` : t("planCardCount", figure(row.units));
+  return measure === "pflops" && row.pflops && row.model !== "cpu" ? `${figure(row.pflops)} PFLOPS` : unitsOf(row.model, row.units);
 }
 
 // The total spending, as one sum for each currency.
 function costOf(spending: Report["spending"]): string {
-  const sums = grouped(spending, (each) => each.currency);
-  return listed(sums.map(([currency, all]) => cost(String(sum(all, (each) => each.cost)), currency))) || "–";
+  return listed(Object.entries(costsOf({ spending })).map(([currency, all]) => cost(String(all), currency))) || "–";
 }
 
 function listPrice({ list_price, currency }: Row): string {
@@ -50,27 +41,28 @@ function Use({ utilisation }: Row) {
   );
 }
 
-function Summary(report: Report) {
-  const { total } = report;
+function Summary({ report, showsWest }: { report: Report; showsWest: boolean }) {
+  const total = mainRow(report);
+  const isOfCores = total.model === "cpu";
   const [shortest] = shortModels(report);
   const withoutSpeed = sum(report.sites, (row) => (row.model === "cpu" || row.pflops ? 0 : row.units));
   return (
     <dl class="cards">
       <Figure label="planCapacity">
-        {figure(total.pflops)} PFLOPS <small>{sizeOf(total, "cards")}</small>
+        {isOfCores ? sizeOf(total, "cards") : `${figure(total.pflops)} PFLOPS`} {!isOfCores && <small>{sizeOf(total, "cards")}</small>}
         {withoutSpeed > 0 && <small>{t("planWithoutSpeed", figure(withoutSpeed))}</small>}
       </Figure>
-      <Figure label="planCardsUsed">
-        {percent(total.utilisation)} <small>{t("planCardHours", figure(total.used_unit_hours))}</small>
-        {total.unknown > 0 && <small>{t("labelled", t("loadUnknown"), t("planCardCount", figure(total.unknown)))}</small>}
+      <Figure label={isOfCores ? "busyCores" : "planCardsUsed"}>
+        {percent(total.utilisation)} <small>{t(isOfCores ? "planCoreHours" : "planCardHours", figure(total.used_unit_hours))}</small>
+        {total.unknown > 0 && <small>{t("labelled", t("loadUnknown"), unitsOf(total.model, total.unknown))}</small>}
       </Figure>
       <Figure label="planShortest">
         {shortest ? modelOf(shortest) : noShortage(report)}
-        <small>{shortest && t("planShortFor", figure(shortest.short_hours))}</small>
+        <small>{shortest && shortageText(shortest.model, shortest)}</small>
       </Figure>
       <Figure label="cost">
         {costOf(report.spending)}
-        <small>{report.west_share !== null && t("planWestShare", percent(report.west_share))}</small>
+        <small>{showsWest && report.west_share !== null && t("planWestShare", percent(report.west_share))}</small>
       </Figure>
     </dl>
   );
@@ -104,7 +96,7 @@ function Places({ report, measure }: { report: Report; measure: Measure }) {
       {grouped(owned(report.sites), (row) => row.region).map(([region, rows]) => (
         <div class="site-tiles">
           <h3>
-            {region || t("anyRegion")}
+            {regionName(region) || t("anyRegion")}
             <small>{listed(owned(report.regions).filter((row) => row.region === region).map(size))}</small>
           </h3>
           {rows.map((row) => (
@@ -113,7 +105,7 @@ function Places({ report, measure }: { report: Report; measure: Measure }) {
               <small>{modelOf(row)}</small>
               <small>{sizeOf(row, measure)}</small>
               <Use {...row} />
-              {row.seen < report.total.seen - 0.01 && <small>{t("planSeen", percent(row.seen))}</small>}
+              {row.seen < mainRow(report).seen - 0.01 && <small>{t("planSeen", percent(row.seen))}</small>}
             </div>
           ))}
         </div>
@@ -129,24 +121,24 @@ function OtherRegions({ rows, measure }: { rows: Row[]; measure: Measure }) {
         whole
         heads={["region", "model", "planCapacity", "planListPrice", "planUsed"]}
         rows={rows}
-        cells={(row) => [row.region || "–", modelOf(row), sizeOf(row, measure), listPrice(row), <Use {...row} />]}
+        cells={(row) => [regionName(row.region) || "–", modelOf(row), sizeOf(row, measure), listPrice(row), <Use {...row} />]}
       />
     </Panel>
   );
 }
 
-function Spending({ spending }: Report) {
+function Spending({ spending, showsWest }: { spending: Report["spending"]; showsWest: boolean }) {
   const hours = (rows: typeof spending) => sum(rows, (row) => row.unit_hours);
   return (
-    <Panel title="planCost" tools={<small>{t("planCostHelp")}</small>}>
+    <Panel title={showsWest ? "planCost" : "planCostOfRegion"} tools={<small>{t("planCostHelp")}</small>}>
       <Table
         whole
-        heads={["model", "unitHours", "planWest", "cost"]}
+        heads={["model", "unitHours", ...(showsWest ? ["planWest" as const] : []), "cost"]}
         rows={grouped(spending, modelOf)}
         cells={([model, rows]) => [
           model,
           figure(hours(rows)),
-          percent(hours(rows.filter((row) => row.is_west)) / (hours(rows) || 1)),
+          ...(showsWest ? [percent(hours(rows.filter((row) => row.is_west)) / (hours(rows) || 1))] : []),
           costOf(rows),
         ]}
       />
@@ -154,47 +146,50 @@ function Spending({ spending }: Report) {
   );
 }
 
-// Names the site and the period of the report, so that a printed copy can be identified.
-function Period(report: Report) {
-  const time = (at: number) => siteTime(report, at, { year: "numeric", ...day, ...hour });
-  const zone = (report.utc_offset_minutes < 0 ? "" : "+") + amount(report.utc_offset_minutes / 60, 2);
-  return (
-    <p class="faint">
-      {state.front?.name ?? siteName(state.me!.site)} · {t("planMeans", time(report.from_ms), time(report.until_ms - 1), zone)} ·{" "}
-      {t("planSeen", percent(report.total.seen))}
-    </p>
-  );
+function regionWithPath(region: string): string {
+  return regionName(region) === region ? region : t("withRemark", regionName(region), region);
 }
 
-// A federation without accelerators shows its cores. Where no peak speed is known, the chart counts cards, not PFLOPS.
-export function UseOverTime({ report, measure }: { report: Report; measure: Measure }) {
-  const row = (!report.total.units && report.models.find((each) => each.model === "cpu")) || report.total;
-  return <SupplyChart report={report} row={row} measure={row.pflops ? measure : "cards"} />;
+// Names the site, the choice and the period of the report, so that a printed copy can be identified.
+function Period({ report, asked }: { report: Report; asked: URLSearchParams }) {
+  const [region, model] = [asked.get("region"), asked.get("model")];
+  const parts = [
+    state.front?.name ?? siteName(state.me!.site),
+    region && regionWithPath(region),
+    model && modelOf({ model }),
+    t("planMeans", ...endsOf(report, report.from_ms, report.until_ms), zoneName(report.utc_offset_minutes)),
+    t("planSeen", percent(mainRow(report).seen)),
+  ];
+  return <p class="faint">{parts.filter(Boolean).join(" · ")}</p>;
 }
 
 export function Simulated({ simulated }: Report) {
   return simulated ? <p class="band warning">{t("planSimulated")}</p> : null;
 }
 
-function Answers({ report, measure }: { report: Report; measure: Measure }) {
-  if (report.models.length + report.spending.length === 0 && !report.other_regions) return <Empty text="planNothing" />;
+function Answers({ report, measure, asked }: { report: Report; measure: Measure; asked: URLSearchParams }) {
+  if (report.models.length + report.spending.length === 0 && !report.other_regions)
+    return <Empty text={report.model_choices.length > 0 ? "planNothingChosen" : "planNothing"} />;
+  const zone = report.utc_offset_minutes;
+  const showsWest = !asked.has("region"); // "0% went west" would be true of any city in the east
   const short = shortModels(report);
   return (
     <div class="planning">
       <Simulated {...report} />
-      <Period {...report} />
-      <Summary {...report} />
-      <Panel title="planHowMuch">
-        <UseOverTime report={report} measure={measure} />
+      <Period report={report} asked={asked} />
+      <Summary report={report} showsWest={showsWest} />
+      <Panel title="planHowMuch" tools={<small>{t("timesIn", zoneName(zone))}</small>}>
+        <SupplyChart report={report} zone={zone} measure={measure} />
       </Panel>
-      <Panel title="planShort" tools={<small>{t("planShortHelp")}</small>}>
+      <Panel title="planShort" tools={<small>{t(asked.has("region") ? "planShortInRegion" : "planShortHelp")}</small>}>
         {short.map((row) => (
-          <ShortageStrip report={report} row={row} name={modelOf(row)} />
+          <ShortageStrip report={report} row={row} />
         ))}
         {short.length === 0 && noShortage(report)}
       </Panel>
+      <Comparison report={report} measure={measure} />
       <Models {...report} />
-      <Spending {...report} />
+      <Spending spending={report.spending} showsWest={showsWest} />
       <Places report={report} measure={measure} />
       {report.other_regions && <OtherRegions rows={report.other_regions} measure={measure} />}
       <PassedRuns />
@@ -208,29 +203,44 @@ function periods(): string[][] {
   return [...latest, ...monthsUpTo(thisMonth).slice(0, 37)];
 }
 
+// A choice from the address stays in the list, even if this period has nothing of it.
+function optionsOf(all: string, known: string[] = [], chosen: string, nameOf: (key: string) => string): string[][] {
+  return [["", all], ...[...new Set([...known, chosen])].filter(Boolean).map((key) => [key, nameOf(key)])];
+}
+
 export function Planning() {
   const [since, until, measure] = [filter("since", "30d"), filter("until"), filter("in", "pflops")];
-  const query = queryOf({ since: since.value || "30d", until: until.value });
+  const [region, model] = [filter("region"), filter("model")];
+  const query = queryOf({ since: since.value || "30d", until: until.value, region: region.value, model: model.value });
   const answer = useReport(query);
+  const regions = optionsOf(t("planAllRegions"), answer.value?.region_choices, region.value, regionWithPath);
+  const models = optionsOf(t("planAllModels"), answer.value?.model_choices, model.value, (key) => modelOf({ model: key }));
+  const fileName = ["capacity", since.value, ...region.value.split("/"), model.value].filter(Boolean).join("-");
   const endOf = (period: string) => (period.endsWith("d") ? "" : period);
   const choose = (period: string) => {
     since.set(period);
     filter("until").set(endOf(period));
   };
   const dayOf = ({ value, set }: typeof since) => ({ value: value.length === 10 ? value : "", set });
-  const saveCsv = () => download(`capacity/history?${query}&format=csv`, `capacity-${since.value}.csv`).catch(reportError);
+  const saveCsv = () => download(`capacity/history?${query}&format=csv`, `${fileName}.csv`).catch(reportError);
   return (
     <>
-      <div class="row filters unprinted">
+      <div class="row filters many unprinted">
+        <Choice label="region" {...region} options={regions} />
+        <Choice label="model" {...model} options={models} />
         <Choice label="planPeriod" value={until.value === endOf(since.value) ? since.value : ""} set={choose} options={periods()} />
+        <Choice label="planMeasure" {...measure} options={[["pflops", "PFLOPS"], ["cards", t("planCards")]]} />
         <Field label="planFrom" type="date" {...dayOf(since)} />
         <Field label="planUntil" type="date" {...dayOf(until)} />
-        <Choice label="planMeasure" {...measure} options={[["pflops", "PFLOPS"], ["cards", t("planCards")]]} />
         <button onClick={saveCsv}>{t("statementCsv")}</button>
         <button onClick={() => print()}>{t("statementPrint")}</button>
       </div>
       {answer.value ? (
-        <Answers report={answer.value} measure={measure.value === "cards" ? "cards" : "pflops"} />
+        <Answers
+          report={answer.value}
+          measure={measure.value === "cards" ? "cards" : "pflops"}
+          asked={new URLSearchParams(answer.key!.split("?")[1])}
+        />
       ) : (
         <Pending answer={answer} />
       )}

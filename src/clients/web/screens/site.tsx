@@ -6,7 +6,7 @@ import { Reclaim } from "../parts/lending";
 import { ManualLink } from "../parts/manual_link";
 import { PoolUse } from "../parts/pool_use";
 import { state } from "../state";
-import { amount, bytes, listed, moment, siteName, span, t, unitPrice, wait, word } from "../text";
+import { amount, bytes, listed, moment, regionName, siteName, span, t, unitPrice, wait, word } from "../text";
 import type { Job, Pool, Site, Trust } from "../types";
 import { useLiveJobs } from "./federation";
 import { Drain, Maintenance } from "./maintenance";
@@ -61,7 +61,7 @@ function WhatToTry({ id, site }: Known) {
 function Facts({ site, trust }: Known) {
   return (
     <dl class="facts">
-      {site?.region && <Figure label="region">{site.region}</Figure>}
+      {site?.region && <Figure label="region">{regionName(site.region)}</Figure>}
       {site?.contact && <Figure label="siteContact">{site.contact}</Figure>}
       {site?.rtt_s && <Figure label="delay">{t("milliseconds", amount(site.rtt_s * 1000, 1))}</Figure>}
       {site && !site.self && <Figure label="age">{span(site.age_s)}</Figure>}

@@ -1,7 +1,7 @@
 // A federation that is too large for the schematic: a tile for each site, by region.
 import { grouped, jobsBetween, loadOf, regionSum, sum, takesJobs } from "../capacity";
 import { Ring, ringCaption } from "../parts/ring";
-import { amount, siteName, t } from "../text";
+import { amount, regionName, siteName, t } from "../text";
 import type { Job, Site } from "../types";
 
 // Sites that take no jobs come first, then the largest. The order does not follow the load, so tiles stay in place.
@@ -36,7 +36,7 @@ export function SiteTiles({ sites, jobs }: { sites: Site[]; jobs: Job[] }) {
       {grouped(sites, (site) => site.region).map(([region, all]) => (
         <div class="site-tiles">
           <h3>
-            {region || t("anyRegion")} <small>{regionSum(all)}</small>
+            {regionName(region) || t("anyRegion")} <small>{regionSum(all)}</small>
           </h3>
           {all.sort(inOrder).map((site) => (
             <Tile key={site.site} site={site} jobs={jobs} />

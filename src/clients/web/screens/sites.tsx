@@ -4,7 +4,7 @@ import { openPools, pflops, reportedPools, stateOf, takesJobs } from "../capacit
 import { Field, Panel, State, Table } from "../parts";
 import { PoolUse } from "../parts/pool_use";
 import { state } from "../state";
-import { amount, listed, siteName, span, t, unitPrice, wait } from "../text";
+import { amount, listed, regionName, siteName, span, t, unitPrice, wait } from "../text";
 import type { Pool, Site } from "../types";
 import { OtherRegions, PassedRuns } from "./centres";
 import { Federation } from "./federation";
@@ -53,7 +53,7 @@ export function SiteTable() {
   const [part, set] = useState("");
   const key = (site: Site) => `${site.self ? 0 : site.state === "alive" ? 2 : 1} ${site.region} ${site.site}`;
   const sites = [...state.sites.values()]
-    .filter((site) => `${site.site} ${site.title} ${site.region}`.toLowerCase().includes(part.toLowerCase()))
+    .filter((site) => `${site.site} ${site.title} ${site.region} ${regionName(site.region)}`.toLowerCase().includes(part.toLowerCase()))
     .sort((a, b) => (key(a) < key(b) ? -1 : 1));
   const cells = (site: Site) => [
     <span>
@@ -61,7 +61,10 @@ export function SiteTable() {
       <small>{siteName(site.site) === site.site ? site.title : site.site}</small>
     </span>,
     <State of={stateOf(site)} />,
-    site.region,
+    <span>
+      {regionName(site.region)}
+      {state.regionTitles.has(site.region) && <small>{site.region}</small>}
+    </span>,
     site.self ? t("thisSite") : site.rtt_s && t("milliseconds", amount(site.rtt_s * 1000, 1)),
     site.is_centre ? t("centre") : takesJobs(site) && listed(site.pools.map(busyOfAll)),
     !site.self && span(site.age_s),
