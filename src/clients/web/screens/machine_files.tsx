@@ -8,7 +8,7 @@ import { runInJob } from "../job_stream";
 import type { Machine } from "../machines";
 import { Field } from "../parts";
 import { Guarded } from "../parts/guarded";
-import { place, refresh, tell } from "../state";
+import { place, refresh, tellDone } from "../state";
 import { t } from "../text";
 import type { Reply } from "../types";
 import { Files } from "./dataset_files";
@@ -64,7 +64,7 @@ function Share({ machine, folder }: { machine: Machine; folder: string }) {
   const run = async () => {
     const from = new URLSearchParams({ workspace: machine.name, folder });
     await post(`datasets/${encodeURIComponent(name)}/folder?${from}`, {}, {}, fetchingMs);
-    tell(t("machineShared", name));
+    tellDone(t("machineShared", name));
   };
   return (
     <Guarded label={t("machineShare")} question={t("machineShareAsk", shownPath(folder))} detail={t("machineShareHelp")} run={run}>
