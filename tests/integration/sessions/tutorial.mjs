@@ -142,6 +142,7 @@ await run({
     await terminalShows("epoch-2");
     await tab.screenshot({ path: `${world.build}/screenshots/machine-terminal-${world.language}.png` });
     await type("head -c 1G /dev/zero >model.bin; echo written-$?", /written-1[^]*disk is full/);
+    await tab.keyboard.press("Enter"); // for a prompt below the warning
     await type("rm model.bin; echo removed-$?", "removed-0");
     await tab.close();
   },
