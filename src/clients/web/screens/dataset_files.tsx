@@ -39,6 +39,16 @@ export function Files({ id, screen, children, actionsOn, note }: Props) {
       "",
     ];
   };
+  const cellsWithActions = (entry: Listing["files"][0]) => {
+    const [name, size] = cells(entry);
+    if (!actionsOn) return [name, size];
+    return [
+      name,
+      <div class="row end">
+        {size} {actionsOn(entry.path)}
+      </div>,
+    ];
+  };
   const names = folder.split("/").filter(Boolean);
   return (
     <section key={answer.key}>
@@ -50,13 +60,7 @@ export function Files({ id, screen, children, actionsOn, note }: Props) {
         <div class="row">{children}</div>
       </div>
       <Pictures files={files.filter((entry) => entry.kind === "file").map(fileOf)} />
-      <Table
-        heads={actionsOn ? ["file", "size", "rowActions"] : ["file", "size"]}
-        rows={files}
-        id={(entry) => entry.path}
-        cells={(entry) => [...cells(entry), ...(actionsOn ? [actionsOn(entry.path)] : [])]}
-        whole
-      />
+      <Table heads={["file", "size"]} rows={files} id={(entry) => entry.path} cells={cellsWithActions} whole />
       {note && <small>{note}</small>}
       <div class="row">
         {offset > 0 && <a href={address(folder, Math.max(0, offset - listedMax))}>{t("previous")}</a>}

@@ -15,7 +15,7 @@ void DiskMeter::read(RunUse& use) {
     measure();
     due_us_ = begun_us + (100 * (boottime_us() - begun_us));
   }
-  use.disk_mib = static_cast<std::int32_t>(used_bytes_ >> 20U);
+  use.disk_mib = static_cast<std::int32_t>((used_bytes_ + (1U << 20U) - 1) >> 20U);
   use.disk_limit_mib = static_cast<std::int32_t>(std::min<std::uint64_t>(limit_bytes_ >> 20U, INT32_MAX));
 }
 

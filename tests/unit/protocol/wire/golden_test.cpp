@@ -141,7 +141,9 @@ TEST(Golden, RetriesAndWhatAnOriginNotesOfFailuresAreWrittenAsRecorded) {
 }
 
 TEST(Golden, TheDiskAndMemoryOfASessionAreWrittenAsRecorded) {
-  expect_golden(3, "RunUse.session", encode(RunUse{.disk_mib = 1, .disk_limit_mib = 2, .memory_share_mib = 3}));
+  StepsData data;
+  data.use.edit() = {.disk_mib = 1, .disk_limit_mib = 2, .memory_share_mib = 3};
+  expect_golden(3, "StepsData.session", encode_frame(3, BulkMessage{data}));
 }
 
 TEST(Golden, PaddingIsWrittenAsRecorded) {
