@@ -19,15 +19,19 @@ function failureIn(payload: Uint8Array): Problem {
   return failure(code.startsWith("stream_") ? code : "stream_broken", detail);
 }
 
+// `isOld`: the command printed this before the stream was opened.
+type Show = (output: Uint8Array, isOld: boolean) => void;
+
 export class JobStream {
   // Resolves to the command's exit code. Rejects if the stream ends in any other way.
   readonly ended: Promise<number>;
   // How much of its output has arrived, if the command outlasts this connection.
   offset: bigint | undefined;
+  private repeatedUntil = 0n;
 
   private constructor(
     private readonly socket: WebSocket,
-    show: (output: Uint8Array) => void,
+    show: Show,
   ) {
     this.ended = new Promise((exit, fail) => {
       socket.onclose = () => fail(failure("stream_broken"));
@@ -35,7 +39,8 @@ export class JobStream {
         const [kind, payload] = [new Uint8Array(data)[0], new Uint8Array(data, 1)];
         if (kind === kinds.opened) this.offset = payload.length < 16 ? undefined : new DataView(data, 9).getBigUint64(0);
         else if (this.offset !== undefined && kind !== kinds.failed) this.offset += BigInt(headBytes + payload.length);
-        if (kind === kinds.data || kind === kinds.errorData) show(payload);
+        if (kind === kinds.opened && payload.length >= 24) this.repeatedUntil = new DataView(data, 17).getBigUint64(0);
+        if (kind === kinds.data || kind === kinds.errorData) show(payload, (this.offset ?? 1n) <= this.repeatedUntil);
         if (kind === kinds.exit) exit(payload[0]);
         if (kind === kinds.failed) fail(failureIn(payload));
       };
@@ -43,7 +48,7 @@ export class JobStream {
   }
 
   // `words` are such as "terminal=24x80". A browser hides why a WebSocket is refused, so a plain request asks first.
-  static async open(job: string, words: string[], show: (output: Uint8Array) => void): Promise<JobStream> {
+  static async open(job: string, words: string[], show: Show): Promise<JobStream> {
     const path = `jobs/${encodeURIComponent(job)}/stream`;
     await request(path).catch((error: Problem) => error.code === "stream_needs_websocket" || Promise.reject(error));
     const digits = [...encoded(state.token!)].map((byte) => byte.toString(16).padStart(2, "0")).join("");

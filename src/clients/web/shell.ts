@@ -26,8 +26,8 @@ const terminal = new Terminal({
 const fit = new FitAddon();
 let stream: JobStream | undefined;
 let isOver = false;
-let replayedUntil = 0;
-let unshown: Uint8Array[] = [];
+let showsOld = false; // the terminal is working through output from before this connection
+let unshown: { output: Uint8Array; isOld: boolean }[] = [];
 let unshownBytes = 0;
 let isWriting = false;
 
@@ -35,14 +35,17 @@ const lineOf = (text: string) => new TextEncoder().encode(`\r\n${text.replace(/\
 
 function writeUnshown(): void {
   isWriting = unshown.length > 0;
-  for (const output of unshown) terminal.write(output);
+  for (const { output, isOld } of unshown) {
+    terminal.write("", () => (showsOld = isOld));
+    terminal.write(output);
+  }
   if (isWriting) terminal.write("", writeUnshown);
   [unshown, unshownBytes] = [[], 0];
 }
 
-function show(output: Uint8Array): void {
-  if (unshownBytes > unshownBytesMax) [unshown, unshownBytes] = [[lineOf(t("terminalSkipped"))], 0];
-  unshown.push(output);
+function show(output: Uint8Array, isOld = false): void {
+  if (unshownBytes > unshownBytesMax) [unshown, unshownBytes] = [[{ output: lineOf(t("terminalSkipped")), isOld }], 0];
+  unshown.push({ output, isOld });
   unshownBytes += output.length;
   if (!isWriting) writeUnshown();
 }
@@ -51,7 +54,6 @@ function show(output: Uint8Array): void {
 async function attach(job: string, offset?: bigint): Promise<JobStream> {
   const words = [`terminal=${terminal.rows}x${terminal.cols}`, "variable=TERM=xterm-256color", `stays=page${number}`];
   const opened = await JobStream.open(job, offset === undefined ? words : [...words, `resume=${offset}`], show);
-  if (offset === undefined) replayedUntil = Date.now() + 1500;
   opened.resize(terminal.rows + 1, terminal.cols); // a change makes a program that fills the screen draw it again
   opened.resize(terminal.rows, terminal.cols);
   return opened;
@@ -91,7 +93,7 @@ async function connect(): Promise<void> {
 
 function typed(text: string): void {
   if (isOver && text === "\r") void connect();
-  else if (Date.now() > replayedUntil || !report.test(text)) stream?.write(new TextEncoder().encode(text));
+  else if (!showsOld || !report.test(text)) stream?.write(new TextEncoder().encode(text));
 }
 
 // Keeps Ctrl-V, and Ctrl-C on a selection, from the terminal, so that the browser pastes and copies as on any page.

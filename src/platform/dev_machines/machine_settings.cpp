@@ -116,9 +116,8 @@ Result<std::string> job_of(const std::string& name, const Settings& settings, co
   if (!shape) return shape.error();
   // An image's own values override these. Debian's pip needs PIP_BREAK_SYSTEM_PACKAGES to install into the home.
   const char* const variables[] = {"LANG=C.UTF-8", "PIP_BREAK_SYSTEM_PACKAGES=1", "PYTHONUNBUFFERED=1", nullptr};
-  client::Work work{.script = machine_script, .environment = variables};
-  if (settings.options.contains("setup")) work.arguments = {settings.options.at("setup")};
-  auto job = client::job_json(work, *form, *shape);
+  auto job = client::job_json({.script = machine_script, .environment = variables}, *form, *shape);
+  if (settings.options.contains("setup")) job["environment"]["HANSA_MACHINE_SETUP"] = settings.options.at("setup");
   job["passed_through"]["chdir"] = workspace_path;
   if (!max_run_cost.empty()) job["max_run_cost"] = max_run_cost;
   return gateway::to_text(job);

@@ -13,6 +13,7 @@ constexpr std::int64_t look_again_ms = 2'000;
 constexpr std::int64_t rest_ms_max = 60'000;  // the longest sleep, as a job may end early or the clock may jump
 // Cancel this long before the user's chosen stop time, because the run is charged until its host has stopped it.
 constexpr std::int64_t stop_lead_ms = 5'000;
+constexpr std::uint32_t starts_max = 4;
 
 Caller owner_of(const JobView& job) {
   return {.user = job.user, .kind = job.request->home->by_token ? UserKind::token : UserKind::local};
@@ -87,6 +88,14 @@ class MachineWatch::Timers final : public AdapterState {
     if (is_over) return (void)timers_.erase(timer);
     timer->second.due_ms = around_.clock().unix_ms + look_again_ms;
     if (job != nullptr && job->started.known()) act_on(timer->second, *job);
+    if (job != nullptr && !job->started.known()) give_up_if_refused(*job);
+  }
+
+  // Its user waits for it, and its money is set aside, so a machine does not go from host to host for ever.
+  void give_up_if_refused(const JobView& job) const {
+    if (job.reason.code != ReasonCode::returned || job.epoch < starts_max) return;
+    const ActOnJob cancel{.act = JobAct::cancel, .job = {around_.site, job.id.number}, .reason = to_text(job.reason)};
+    around_.api.call(daemon_, cancel, [](const ApiReply&) {});
   }
 
   void act_on(Timer& timer, const JobView& job) {

@@ -1,6 +1,6 @@
 #!/bin/sh
 # The program of a development machine. It serves JupyterLab, or the classic notebook, as soon as one is installed.
-# Without one, it only keeps the machine running for its terminals. Its argument is the user's setup line, if any.
+# Without one, it only keeps the machine running for its terminals.
 trap 'exit 0' TERM
 export PATH="$HOME/.local/bin:$PATH" JUPYTER_RUNTIME_DIR="$TMPDIR/jupyter"
 [ ! -x /bin/bash ] || export SHELL=/bin/bash
@@ -12,9 +12,9 @@ export PATH="$HOME/.local/bin:$PATH" JUPYTER_RUNTIME_DIR="$TMPDIR/jupyter"
 tell() { echo "hansa: $1 [$(date -u +%Y-%m-%dT%H:%M:%SZ)]"; }
 
 # The machine goes on after a failure, so that its user can look for the cause.
-if [ -n "${1:-}" ]; then
+if [ -n "${HANSA_MACHINE_SETUP:-}" ]; then
   tell "the setup line runs"
-  DEBIAN_FRONTEND=noninteractive "${SHELL:-/bin/sh}" -ec "$1" </dev/null &
+  DEBIAN_FRONTEND=noninteractive "${SHELL:-/bin/sh}" -ec "$HANSA_MACHINE_SETUP" </dev/null &
   if wait $!; then tell "the setup line has finished"; else tell "the setup line failed: exit code $?"; fi
 fi
 
@@ -36,7 +36,8 @@ serve() {
   if [ -n "$is_broken" ] && [ -S "$HANSA_PORT_LAB_SOCKET" ]; then is_broken= && tell "Jupyter works again"; fi
   wait $server
   rm "$TMPDIR/jupyter-failed" 2>/dev/null || return 0
-  [ -n "$is_broken" ] || tell "Jupyter has failed: $(grep . "$TMPDIR/jupyter.log" | tail -n 1 | cut -c 1-300)"
+  last=$(grep . "$TMPDIR/jupyter.log" | tail -n 1 | cut -c 1-300)
+  [ -n "$is_broken" ] || tell "Jupyter has failed: ${last:-it left no message, so the disk may be full}"
   is_broken=yes
   return 1
 }

@@ -21,6 +21,7 @@ class Terminal:
     """The page's terminal, on a bare WebSocket."""
 
     def __init__(self, port, token, job, *words):
+        self.rest = b""
         self.link = socket.create_connection(("127.0.0.1", port), DEADLINE_S)
         self.link.sendall(f"GET /v1/jobs/{job}/stream HTTP/1.1\r\nHost: hansa\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\n"
                           f"Sec-WebSocket-Key: a2V5\r\nAuthorization: Bearer {token}\r\n\r\n".encode())
@@ -31,12 +32,15 @@ class Terminal:
         self.link.sendall(bytes([0x82, 0x81 + len(text), 0, 0, 0, 0, kind]) + text.encode())  # with a mask of zeros
 
     def shows(self, text):
-        seen = b""
-        while text.encode() not in seen[-70_000:]:
+        """All that has come since the last call, up to the end of `text`."""
+        seen, at = bytearray(self.rest), 0
+        while (found := seen.find(text.encode(), at)) < 0:
+            at = max(0, len(seen) - len(text))
             piece = self.link.recv(65_536)
             assert piece, (text, seen[-300:])
             seen += piece
-        return seen
+        self.rest = seen[found + len(text):]
+        return seen[:found + len(text)]
 
     def type(self, line, answer):
         self.send(3, line + "\n")
@@ -83,6 +87,13 @@ class MachineLife(MachineSites):
         self.logged(ana, again, "the setup line failed")
         self.assertEqual(self.inside(ana, again, "cat ~/starts"), "started\nstarted")
 
+    def test_a_job_from_it_runs_its_setup_line_as_root(self):
+        ana = self.customer("Reed")
+        job = self.started(ana, "create", "dev", "--setup", "id -u >/etc/installed")
+        child = self.inside(ana, job, "sbatch --parsable --time 5 --wrap 'cat /etc/installed'").split(";")[0]
+        ana.hansa("wait", child)
+        self.assertEqual(ana.hansa("logs", child).stdout, "0\n")
+
     def test_a_new_machine_of_the_command_is_that_of_the_form(self):
         ana = self.customer("Rice")
         for name, words, cores in (("plain", (), "2"), ("cards", ("--gpu", "nvidia-a100", "--gpus", "3"), "6")):
@@ -98,7 +109,8 @@ class MachineLife(MachineSites):
         self.assertAlmostEqual(ana.json(f"/v1/jobs/{job}/use")["disk_limit_bytes"] >> 20, 110, delta=20)
         huge = ana.json("/v1/machines/huge/start", {"options": {"disk": "900T"}})["job"]["id"]
         self.addCleanup(ana.hansa, "machine", "stop", "huge")
-        wait_until(lambda: "it asks for 921600 GiB of disk space" in ana.hansa("why", huge).stdout, "its user is told")
+        self.when(ana, "stopped", "huge")
+        self.assertIn("it asks for 921600 GiB of disk space", ana.hansa("job", huge).stdout)
         self.assertIn("--disk", ana.hansa("machine", "create", "typo", "--disk", "large").stderr)
 
     def test_a_broken_jupyter_is_told_with_its_last_words_and_so_is_its_repair(self):

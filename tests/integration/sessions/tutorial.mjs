@@ -97,6 +97,7 @@ await run({
     await picture("form");
     await page.getByText(say("More", "更多选项"), { exact: true }).click();
     await fill(say("Disk space", "磁盘空间"), "300M");
+    await fill(say("Setup line", "初始化命令"), "echo 'set up' >/etc/note");
     await inspect(`machine-new-${world.language}`);
     await press(say("Start", "启动"));
     await isShown(say("Running", "运行中"));
@@ -136,12 +137,18 @@ await run({
     await type("ln -s $HANSA_DATASET_PARTS mine; echo epoch-$((0 + 1)); until [ -e go-on ]; do sleep 1; done; echo epoch-$((1 + 1))", "epoch-1");
     await tab.reload();
     await terminalShows("epoch-1");
+    await tab.getByRole("link", { name: "3" }).click();
+    await type("seq 150000; printf '\\033[6n'; read -rsd R; echo asked-$((1 + 1))", "asked-2");
+    await tab.reload();
+    await terminalShows("asked-2");
+    await type("echo clean-$((1 + 1))", /[$#] echo clean.*clean-2/); // the old question was not answered again
     await tab.getByRole("link", { name: "1" }).click();
     await type("touch go-on; echo touched-$((1 + 1))", "touched-2");
     await tab.getByRole("link", { name: "2" }).click();
     await terminalShows("epoch-2");
     await tab.screenshot({ path: `${world.build}/screenshots/machine-terminal-${world.language}.png` });
-    await type("head -c 1G /dev/zero >model.bin; echo written-$?", /written-1[^]*disk is full/);
+    await type("head -c 1G /dev/zero >model.bin; echo written-$?", "written-1");
+    await terminalShows("disk is full");
     await tab.keyboard.press("Enter"); // for a prompt below the warning
     await type("rm model.bin; echo removed-$?", "removed-0");
     await tab.close();
@@ -152,6 +159,9 @@ await run({
     await sees(say(/Price an hour[^]*0\.80[^]*Memory[^]*Disk/, /每小时费用[^]*0\.80[^]*内存[^]*磁盘/), ".machine");
     await page.locator("input[webkitdirectory]").setInputFiles(world.parts);
     await page.getByRole("row").getByRole("link", { name: "parts" }).waitFor();
+    await page.locator("input[webkitdirectory]:enabled").setInputFiles(world.parts);
+    await page.getByRole("dialog").getByRole("button", { name: say("Replace", "替换") }).click();
+    await page.getByRole("dialog").waitFor({ state: "detached" });
     await inspect(`machine-screen-${world.language}`);
     await page.getByRole("row").getByRole("link", { name: "parts" }).click();
     assert.match(readFileSync(await downloaded(say("Download this folder", "下载此目录")), "latin1"), /^line-1\.csv\0[^]*scrap/);
@@ -211,7 +221,7 @@ await run({
   },
   async "its code runs as a job while it goes on, and the result is opened and fetched into it"() {
     await follow(say("Run as a job", "作为作业运行"));
-    await fill(say("What to run", "运行命令"), "python3 train.py");
+    await fill(say("What to run", "运行命令"), "grep 'set up' /etc/note && python3 train.py");
     await sees(/6\.80/, ".checkout");
     await noteShownAmount();
     await press(say("Submit", "提交"));

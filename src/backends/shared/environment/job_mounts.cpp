@@ -239,7 +239,10 @@ class MountChoice {
     mounts_.image = folder + "/rootfs";
     mounts_.runtime = own_.runtime_found;
     mounts_.has_layer = own_.has_layers && !spec_.launch.keeps_image;
-    if (payload_.passed_through.prefers_root && own_.installs_packages) spec_.launch.is_root_inside = true;
+    // A job in a copy of a machine's files runs that machine's setup line, which may install system packages.
+    const bool sets_up_copy = spec_.launch.setup && !copied_workspace_in(command_.request->volumes).empty();
+    if ((payload_.passed_through.prefers_root || sets_up_copy) && own_.installs_packages)
+      spec_.launch.is_root_inside = true;
     if (spec_.launch.runs_entrypoint)
       mounts_.entrypoint = entrypoint_in(read_file_at(open_folder(folder).get(), "config.json").value_or(""));
     place_.of_image = variables_of_image(folder);

@@ -54,6 +54,8 @@ Status WorkspaceCopy::take_over(Daemon& daemon, SubmitForm& form) {
 void WorkspaceCopy::add_image(nlohmann::ordered_json& job) const {
   if (images_.empty() || job.contains("image")) return;
   for (const auto& image : images_) job["volumes"].push_back(nlohmann::ordered_json::parse(image));
+  if (const auto setup = from_environment("HANSA_MACHINE_SETUP"); !setup.empty())
+    job["passed_through"].emplace("setup", setup);  // the image lacks what that line has installed
   auto& variables = job["environment"];
   if (variables.contains(export_variable) && variables.contains("PATH"))
     variables[export_variable] = variables[export_variable].get<std::string>() + ",PATH";

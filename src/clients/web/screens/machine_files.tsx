@@ -7,23 +7,29 @@ import { shownPath } from "../file_reading";
 import { runInJob } from "../job_stream";
 import type { Machine } from "../machines";
 import { Field } from "../parts";
-import { Guarded } from "../parts/guarded";
+import { Dialog, Guarded } from "../parts/guarded";
 import { place, refresh, tellDone } from "../state";
 import { t } from "../text";
 import type { Reply } from "../types";
 import { Files } from "./dataset_files";
 
-// A broken upload leaves no half file under the right name.
-const receive = 'cd && mkdir -p -- "$(dirname -- "$1")" && cat >"$1.part" && mv -- "$1.part" "$1" || { rm -f -- "$1.part"; exit 1; }';
+const exists = 17;
+// A broken upload leaves no half file under the right name. "$2" allows it to replace a file.
+const receive = `cd && [ ! -d "$1" ] || { echo "Is a directory"; exit 1; }
+  [ -n "$2" ] || [ ! -e "$1" ] || exit ${exists}
+  mkdir -p -- "$(dirname -- "$1")" && cat >"$1.part" && { [ ! -x "$1" ] || chmod +x "$1.part"; } && mv -- "$1.part" "$1" ||
+  { rm -f -- "$1.part"; exit 1; }`;
 
 async function saveNow({ name }: Machine): Promise<void> {
   await request(`workspaces/${name}/save`, { method: "POST", signal: AbortSignal.timeout(fetchingMs) });
   refresh();
 }
 
-async function runOnPath(machine: Machine, script: string, path: string, input?: ReadableStream<Uint8Array>): Promise<void> {
-  const { code, printed } = await runInJob(machine.job!.id, ["sh", "-c", script, "sh", path], input);
-  if (code !== 0) throw new Error(t("labelled", path, printed));
+// Returns false if the script has found a file in its way.
+async function runOnPath(machine: Machine, script: string, words: string[], input?: ReadableStream<Uint8Array>): Promise<boolean> {
+  const { code, printed } = await runInJob(machine.job!.id, ["sh", "-c", script, "sh", ...words], input);
+  if (code !== 0 && code !== exists) throw new Error(t("labelled", words[0], printed));
+  return code === 0;
 }
 
 async function downloadFolder({ name }: Machine, folder: string): Promise<void> {
@@ -39,23 +45,41 @@ async function downloadFolder({ name }: Machine, folder: string): Promise<void> 
 
 function Upload({ machine, folder, isFolder }: { machine: Machine; folder: string; isFolder?: boolean }) {
   const [progress, setProgress] = useState("");
-  const send = async (files: File[]) => {
-    for (const [i, file] of files.entries()) {
-      setProgress(`${i} / ${files.length}`);
-      const path = [shownPath(folder), file.webkitRelativePath || file.name].filter(Boolean).join("/");
-      await runOnPath(machine, receive, `./${path}`, file.stream());
+  const [held, hold] = useState<File[]>([]); // those that would replace a file, while the user is asked
+  const pathOf = (file: File) => [shownPath(folder), file.webkitRelativePath || file.name].filter(Boolean).join("/");
+  const send = async (files: File[], replaces = "") => {
+    const inTheWay = [];
+    try {
+      for (const [i, file] of files.entries()) {
+        setProgress(`${i} / ${files.length}`);
+        if (!(await runOnPath(machine, receive, [`./${pathOf(file)}`, replaces], file.stream()))) inTheWay.push(file);
+      }
+      if (!replaces) hold(inTheWay);
+      await saveNow(machine);
+    } finally {
+      setProgress("");
     }
-    await saveNow(machine);
   };
   const pick = ({ currentTarget }: { currentTarget: HTMLInputElement }) => {
-    void send([...currentTarget.files!]).catch(report).finally(() => setProgress(""));
+    send([...currentTarget.files!]).catch(report);
     currentTarget.value = "";
   };
   return (
-    <label class="button">
-      {t(isFolder ? "machineUploadFolder" : "machineUpload")} {progress}
-      <input type="file" multiple {...{ webkitdirectory: isFolder }} disabled={Boolean(progress)} onChange={pick} />
-    </label>
+    <>
+      <label class="button">
+        {t(isFolder ? "machineUploadFolder" : "machineUpload")} {progress}
+        <input type="file" multiple {...{ webkitdirectory: isFolder }} disabled={Boolean(progress)} onChange={pick} />
+      </label>
+      {held.length > 0 && (
+        <Dialog
+          label={t("machineReplace")}
+          question={t("machineReplaceAsk", held.length)}
+          detail={held.slice(0, 10).map(pathOf).join(", ")}
+          run={() => send(held, "yes")}
+          closed={() => hold([])}
+        />
+      )}
+    </>
   );
 }
 
@@ -82,7 +106,7 @@ export function MachineFiles({ machine }: { machine: Machine }) {
       label={t("machineDelete")}
       question={t("machineDeleteFile", shownPath(path))}
       class="danger"
-      run={() => runOnPath(machine, 'cd && rm -rf -- "$1"', `./${shownPath(path)}`).then(() => saveNow(machine))}
+      run={() => runOnPath(machine, 'cd && rm -rf -- "$1"', [`./${shownPath(path)}`]).then(() => saveNow(machine))}
     />
   );
   return (

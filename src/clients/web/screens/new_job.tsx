@@ -51,6 +51,12 @@ function withWanted(draft: Draft, wanted: URLSearchParams): Draft {
   return { ...before, script: datasets.length > 0 ? withValues(script, "dataset", [...others, ...datasets]) : script };
 }
 
+// The line comes from the machine and not from the address, since a link must not be able to put commands into a job.
+async function withSetupOf(name: string | null, draft: Draft): Promise<Draft> {
+  const setup = name && (await readMachines()).find((each) => each.name === name)?.options.setup;
+  return setup ? { ...draft, script: withOptions(draft.script, { setup }) } : draft;
+}
+
 function CopyOfMachine({ name, remove }: { name: string; remove: () => void }) {
   const machine = useAnswer("", readMachines).value?.find((each) => each.name === name);
   return (
@@ -72,7 +78,7 @@ function useBeginning(): boolean {
     if (!query) return;
     const wanted = place().query;
     const again = wanted.get("again");
-    (again ? draftOf(encodeURIComponent(again)) : Promise.resolve(withWanted(theDraft(), wanted)))
+    (again ? draftOf(encodeURIComponent(again)) : withSetupOf(wanted.get("workspace-copy"), withWanted(theDraft(), wanted)))
       .then(begin)
       .catch(report)
       .finally(() => {

@@ -60,14 +60,16 @@ export default {
   machinePortsHelp: ["The notebook, or any other port, such as TensorBoard's:", "笔记本或其他任意端口（如 TensorBoard）："],
   machineUpload: ["Upload files", "上传文件"],
   machineUploadFolder: ["Upload a folder", "上传目录"],
+  machineReplace: ["Replace", "替换"],
+  machineReplaceAsk: ["Replace the files that the machine already has? There are {0}.", "开发机中已有 {0} 个同名文件，是否替换？"],
   machineDownloadFolder: ["Download this folder", "下载此目录"],
   machineDeleteFile: ["Delete {0} from the machine?", "从开发机删除 {0}？"],
   machineFilesFixed: ["To upload or delete files, start the machine.", "如要上传或删除文件，请先启动开发机。"],
   machineShare: ["Share as a data set", "共享为数据集"],
   machineShareAsk: ["Make a data set of {0}?", "将 {0} 保存为数据集？"],
   machineShareHelp: [
-    "Your colleagues can then use these files. Later changes in the machine don't reach the data set.",
-    "之后同事即可使用这些文件。开发机中此后的改动不会影响该数据集。",
+    "Your colleagues can then use these files. Later changes in the machine don't reach the data set, and links that lead out of the folder won't work there.",
+    "之后同事即可使用这些文件。开发机中此后的改动不会影响该数据集，指向该目录之外的链接在其中也无法使用。",
   ],
   machineShared: ["The data set {0} is ready.", "数据集 {0} 已就绪。"],
 

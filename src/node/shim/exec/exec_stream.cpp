@@ -54,8 +54,10 @@ void ExecStream::begin_or_resume(const streams::StreamRequest& request, const st
 
 void ExecStream::say_opened(std::uint64_t output_offset) {
   const streams::StreamOffsets offsets{input_offset_, std::max(output_offset, sent_.first_offset())};
-  unsent_ =
-      frame_of(FrameKind::opened, resumption_.is_listening() ? offsets.to_text() : "") + sent_.since(output_offset);
+  const auto repeated = sent_.since(output_offset);
+  auto opened = resumption_.is_listening() ? offsets.to_text() : "";
+  if (stays_ && resumption_.is_listening()) streams::append_number(opened, offsets.output + repeated.size(), 8);
+  unsent_ = frame_of(FrameKind::opened, opened) + repeated;
 }
 
 void ExecStream::send(FrameKind kind, std::string_view payload) {
