@@ -356,6 +356,7 @@ class Datasets(State):
         self.call("put_dataset_file", "added", body=b"file", by=self.ana, query="?path=file")
         self.call("add_dataset", body={"name": "added"}, by=self.ana)
         self.call("add_results_as_dataset", "results", by=self.ana, query=f"?job={self.job}")
+        self.call("add_folder_as_dataset", "shared", by=self.ana, query="?workspace=changed")
         self.save("saved")
         for route in ("remove_dataset", "remove_image"):
             self.call(route, "removed", by=self.ana)
@@ -400,6 +401,7 @@ class Workspaces(State):
     def change(self):
         self.site.ended("echo 2 > ~/file", workspace="changed")
         self.call("remove_workspace", "removed", by=self.ana)
+        self.call("save_workspace", "changed", by=self.ana)
         self.call("start_machine", "kept", body={"options": {"cpus": "2"}, "limit_s": 540}, by=self.ana)
         self.call("set_machine_time", "kept", body={"time_s": 0}, by=self.ana)
         wait_until(lambda: self.get("machines", self.ana)["machines"][0]["state"] == "stopped", "the machine's time is over")

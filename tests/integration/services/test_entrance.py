@@ -24,7 +24,7 @@ class Entrance(ServiceSites):
         self.assertEqual((last.getheader("Set-Cookie"), last.getheader("X-Accel-Buffering")), (None, "no"))
         self.assertIn("sandbox", last.getheader("Content-Security-Policy"))
         shown = self.ana.hansa("services").stdout
-        self.assertRegex(shown, r"turns +2/2 +4 +0 +0 +\d+ ms +36\.00 CNY")
+        self.assertRegex(shown, r"turns +2/2 +4 +0 +\d+ ms +36\.00 CNY")
         self.assertIn(f"curl -H \"Authorization: Bearer $KEY\" '{shop.address.geturl()}/health'", shown)
 
     def test_a_key_opens_its_service_and_nothing_else_until_it_is_revoked(self):
@@ -71,7 +71,7 @@ class Entrance(ServiceSites):
         shops[0].ask("/absent")
         counts = [(each["requests"], each["refusals"]) for each in self.service(self.ana, "sticky")["keys"]]
         self.assertCountEqual(counts, [(5, 1), (4, 0)])
-        self.assertRegex(self.ana.hansa("services", "show", "sticky").stdout, r"(?s)sticky +2/2 +9 +0 +1 .*\n\w+ +5 +0 +1\n")
+        self.assertRegex(self.ana.hansa("services", "show", "sticky").stdout, r"(?s)sticky +2/2 +9 +0 .*/sticky +1\n.*\n\w+ +5 +0 +1\n")
 
     def test_a_server_takes_256_requests_while_its_owner_opens_a_shell(self):
         shop = self.serving(self.ana, "busy")
