@@ -157,8 +157,8 @@ TEST(ParsePolicy, ASettingOfTheConfigurationIsSentToThatFileWhereverItStands) {
 
 TEST_F(LoadConfig, AnUnknownKeyIsNamedWithItsLineAndThoseThatAreKnown) {
   EXPECT_THAT(mistake("site = 'taihu'\nlisten_on = 'tcp://1.2.3.4:5'"),
-              testing::StartsWith(
-                  "hansad.toml:2: unknown key 'listen_on'; known are site, region, title, contact, labels, listen"));
+              testing::StartsWith("hansad.toml:2: unknown key 'listen_on'; known are site, region, region_titles, "
+                                  "title, contact, labels, listen"));
   EXPECT_THAT(mistake("site = 'taihu'\n[limits]\nfiles = 3"),
               testing::StartsWith("hansad.toml:3: unknown key 'limits.files'; known are bundle_bytes_max, "));
   EXPECT_THAT(mistake("site = 'taihu'\n\n[rules]\n"), HasSubstr(":3: unknown key 'rules'"));
