@@ -15,7 +15,8 @@ from sites import DEADLINE_S, PROGRAMS, free_ports  # noqa: E402
 
 
 def blocks(page, language="sh"):
-    return re.findall(rf"(?ms)^```{language}\n(.*?)^```", (ROOT / page).read_text(encoding="utf-8"))
+    found = re.findall(r"(?ms)^```(\w*)\n(.*?)^```", (ROOT / page).read_text(encoding="utf-8"))
+    return [text for kind, text in found if kind == language]
 
 
 class Reader(unittest.TestCase):
