@@ -10,7 +10,6 @@ import { Datasets } from "./datasets";
 import { Images } from "./images";
 import { JobScreen } from "./job";
 import { Jobs, MyJobs } from "./jobs";
-import { MachineForm } from "./machine_form";
 import { Machines } from "./machines";
 import { Services } from "./services";
 import { Money } from "./money";
@@ -40,7 +39,8 @@ export interface Screen {
   nameOf?: (id: string) => string; // the heading of the Detail view
 }
 
-const MachineScreen = fetched(async () => (await import("./machine")).MachineScreen);
+const MachineScreen = fetched(async () => (await import("./one_machine")).MachineScreen);
+const MachineForm = fetched(async () => (await import("./one_machine")).MachineForm);
 
 const company: Role[] = ["member", "administrator"];
 const locals: Role[] = ["operator", "user", "reader"];
