@@ -50,6 +50,7 @@ std::vector<Setting> backup_settings();
 std::vector<Setting> billing_settings();
 std::vector<Setting> platform_settings();
 std::vector<Setting> centre_settings();
+Setting region_titles_setting();
 
 // Where a setting stands and what it means; `allowed` and the rest come from its kind.
 struct About {

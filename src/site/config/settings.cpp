@@ -5,7 +5,6 @@
 #include "hansa/types/modules.hpp"
 #include "messages/allowed.hpp"
 #include "messages/copies.hpp"
-#include "messages/history.hpp"
 #include "messages/sessions.hpp"
 #include "src/base/os/ip_range.hpp"
 #include "src/site/config/setting.hpp"
@@ -50,10 +49,6 @@ bool is_label(std::string_view text) {
   return !text.empty() && text.size() <= 128 && text.find_first_of(",<> \t\n") == std::string_view::npos;
 }
 
-bool is_title(std::string_view text) {
-  return text.size() <= 120 && std::none_of(text.begin(), text.end(), [](unsigned char c) { return c < ' '; });
-}
-
 bool is_host_name(std::string_view text) {
   return !text.empty() && text.find_first_of(":/* \t\n") == std::string_view::npos;
 }
@@ -80,42 +75,6 @@ Setting site_name_setting() {
   return text_setting(
       {"", "site", "This site's name, unique in its federation. Job names begin with it: wujiang-1042."},
       HANSA_AT(site.value), ReasonCode::allows_site_name, is_site_name);
-}
-
-// A title is one text for both languages, or a table with exactly these two.
-bool read_region_titles(const toml::node& node, SiteConfig& config) {
-  constexpr std::size_t regions_max = 1'000;
-  if (!node.is_table() || node.as_table()->size() > regions_max) return false;
-  for (const auto& [region, title] : *node.as_table()) {
-    const auto* both = title.as_table();
-    if (!is_region(region.str()) || (both != nullptr && both->size() != 2)) return false;
-    for (const auto* language : {"en", "zh"}) {
-      auto text = both != nullptr ? (*both)[language].value_or(std::string()) : title.value_or(std::string());
-      if (text.empty() || !is_title(text)) return false;
-      config.region_titles[std::string(region.str())][language] = std::move(text);
-    }
-  }
-  return true;
-}
-
-std::string write_region_titles(const SiteConfig& config) {
-  std::string items;
-  for (const auto& [region, title] : config.region_titles) {
-    items += (items.empty() ? " " : ", ") + toml_text(region) + " = { en = " + toml_text(title.at("en")) +
-             ", zh = " + toml_text(title.at("zh")) + " }";
-  }
-  return "{" + items + (items.empty() ? "}" : " }");
-}
-
-Setting region_titles_setting() {
-  return {.table = "",
-          .key = "region_titles",
-          .allowed = {ReasonCode::allows_example,
-                      {{"kind", ReasonCode::allows_region_titles},
-                       {"example", R"({ "cn/east/suzhou" = { en = "Suzhou", zh = "苏州" } })"}}},
-          .meaning = "What this site's web page and capacity reports call regions.",
-          .read = read_region_titles,
-          .write = write_region_titles};
 }
 
 // One of a few words; `to_value` gives false for any other.

@@ -58,6 +58,10 @@ std::string format_size(std::uint64_t bytes) {
   return std::to_string(bytes);
 }
 
+bool is_title(std::string_view text) {
+  return text.size() <= 120 && std::none_of(text.begin(), text.end(), [](unsigned char c) { return c < ' '; });
+}
+
 bool is_region(std::string_view text) {
   for (std::size_t begin = 0; begin <= text.size();) {
     const auto end = std::min(text.find('/', begin), text.size());

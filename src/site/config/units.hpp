@@ -15,6 +15,7 @@ std::string format_size(std::uint64_t bytes);  // in the largest unit that it is
 
 // Words between single slashes: "cn/east/suzhou", "中国/苏州".
 bool is_region(std::string_view text);
+bool is_title(std::string_view text);
 
 std::string toml_text(std::string_view text);  // quoted and escaped
 std::string toml_list(const std::vector<std::string>& texts);
