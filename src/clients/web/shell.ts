@@ -8,7 +8,7 @@ import { JobStream } from "./job_stream";
 import { state, tokenKey } from "./state";
 import "./styles/base.css";
 import "./styles/shell.css";
-import { drawHeader, jobToEnter, number } from "./terminal_place";
+import { drawHeader, isTimeOver, jobToEnter, number } from "./terminal_place";
 import { language, speak, t } from "./text";
 
 // A WebSocket can't be slowed down. Beyond this backlog the older output is dropped, so that Ctrl-C still acts at once.
@@ -84,7 +84,7 @@ async function connect(): Promise<void> {
     await followTerminal(await jobToEnter());
     show(lineOf(t("terminalEnded")));
   } catch (error) {
-    show(lineOf(`${(error as Error).message}`));
+    show(lineOf(isTimeOver() ? t("machineTimeOver") : (error as Error).message));
     show(lineOf(t("terminalAgain")));
   }
   drawHeader();

@@ -15,19 +15,25 @@ let notice = "";
 
 async function findMachine(): Promise<Machine | undefined> {
   const machine = (await readMachines()).find((each) => (isOfMachine ? each.name : each.job?.id) === name);
-  stopsAt = machine?.stops_at ? Date.parse(machine.stops_at) : undefined;
+  if (machine?.stops_at) stopsAt = Date.parse(machine.stops_at);
   return machine;
 }
 
 // Also learns when the job stops.
 export async function jobToEnter(): Promise<string> {
   const machine = await findMachine().catch((error) => (isOfMachine ? Promise.reject(error) : undefined));
-  if (isOfMachine && machine?.state !== "running") throw new Error(t("terminalMachineStopped", name));
+  if (isOfMachine && machine?.state !== "running") {
+    stopsAt = isTimeOver() ? stopsAt : undefined;
+    throw new Error(t("terminalMachineStopped", name));
+  }
   if (machine) return machine.job!.id;
   const { started, time_limit_s } = await get<Job>(`jobs/${encodeURIComponent(name)}`);
   if (started) stopsAt = Date.parse(started) + time_limit_s * 1000;
   return name;
 }
+
+// The site stops a machine some seconds early, so that it is not charged beyond its time.
+export const isTimeOver = () => stopsAt !== undefined && secondsUntil(stopsAt) < 10;
 
 function element<Tag extends "a" | "span">(tag: Tag, textContent: string, more: Partial<HTMLElementTagNameMap[Tag]> = {}) {
   return Object.assign(document.createElement(tag), { textContent }, more);

@@ -1,13 +1,13 @@
 // One development machine: what it costs, how full it is, how to reach it, what has happened to it, and its files.
 import { useAnswer } from "../api";
-import { type Machine, readMachines, secondsUntil } from "../machines";
+import { type Machine, readMachines } from "../machines";
 import { Empty, Figure, Panel, Pending, Table } from "../parts";
 import { shopPrice } from "../price";
 import { eventsOf } from "../session_events";
-import { bytes, cost, listed, moment, siteName, span, t } from "../text";
+import { bytes, moment, siteName, t } from "../text";
 import type { Job, Reply } from "../types";
 import { MachineFiles } from "./machine_files";
-import { cardOf, MachineRow, remarkOn } from "./machines";
+import { Facts, MachineRow, remarkOn } from "./machines";
 
 function Filled({ used, limit }: { used: number; limit?: number }) {
   return (
@@ -43,25 +43,9 @@ function Use({ job }: { job: Job }) {
   );
 }
 
-function Facts({ machine }: { machine: Machine }) {
-  const { job, options, datasets, state, stops_at } = machine;
-  const money = job?.cost;
-  const hourly = state !== "stopped" && money?.at_most && (Number(money.at_most) * 3600) / job!.time_limit_s;
-  return (
-    <>
-      <dl class="facts">
-        <Figure label="machineCard">{cardOf(machine)}</Figure>
-        {options.image && <Figure label="image">{options.image.replace(/^(listed|saved):/, "")}</Figure>}
-        {datasets.length > 0 && <Figure label="datasets">{listed(datasets)}</Figure>}
-        {state !== "stopped" && job!.host && <Figure label="host">{siteName(job!.host)}</Figure>}
-        {hourly ? <Figure label="price">{shopPrice(hourly, money!.currency)}</Figure> : null}
-        {stops_at && <Figure label="machineTimeLeft">{span(secondsUntil(Date.parse(stops_at)))}</Figure>}
-        {money && <Figure label={job!.outcome ? "machineLastCost" : "costSoFar"}>{cost(money.amount, money.currency)}</Figure>}
-        <Figure label="machineSavedFiles">{bytes(machine.bytes)}</Figure>
-      </dl>
-      {state === "running" && <Use job={job!} />}
-    </>
-  );
+function HourlyPrice({ job }: { job: Job }) {
+  const hourly = (Number(job.cost?.at_most) * 3600) / job.time_limit_s;
+  return hourly > 0 ? <Figure label="price">{shopPrice(hourly, job.cost!.currency)}</Figure> : null;
 }
 
 function Access({ job }: { job: Job }) {
@@ -99,7 +83,11 @@ export function MachineScreen({ id }: { id: string }) {
   return (
     <>
       <MachineRow machine={machine}>
-        <Facts machine={machine} />
+        <Facts machine={machine}>
+          {machine.state !== "stopped" && <HourlyPrice job={machine.job!} />}
+          <Figure label="machineSavedFiles">{bytes(machine.bytes)}</Figure>
+        </Facts>
+        {machine.state === "running" && <Use job={machine.job!} />}
       </MachineRow>
       {machine.job && <Events machine={machine} job={machine.job} />}
       <MachineFiles machine={machine} />

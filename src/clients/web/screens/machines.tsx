@@ -16,7 +16,7 @@ import { restoredText } from "./workspaces";
 
 const tones = { starting: "PENDING", running: "RUNNING", saving: "COMPLETING", stopped: "CANCELLED" };
 
-export function cardOf({ options: { gpu = "", gpus = gpu ? "1" : "0", cpus = "1" } }: Machine): string {
+function cardOf({ options: { gpu = "", gpus = gpu ? "1" : "0", cpus = "1" } }: Machine): string {
   return gpus === "0" ? `${t("cardCpu")} · ${t("coresOfJob", cpus)}` : `${gpus} × ${modelName(gpu) || t("anyModel")}`;
 }
 
@@ -31,7 +31,8 @@ function LiveUse({ job }: { job: Job }) {
   return <Figure label="machineUse">{figures.filter(Boolean).join(" · ")}</Figure>;
 }
 
-function Facts({ machine }: { machine: Machine }) {
+// The children are further figures.
+export function Facts({ machine, children }: { machine: Machine; children?: ComponentChildren }) {
   const { job, options, datasets, state, stops_at } = machine;
   return (
     <dl class="facts">
@@ -41,7 +42,7 @@ function Facts({ machine }: { machine: Machine }) {
       {state !== "stopped" && job!.host && <Figure label="host">{siteName(job!.host)}</Figure>}
       {stops_at && <Figure label="machineTimeLeft">{span(secondsUntil(Date.parse(stops_at)))}</Figure>}
       {job?.cost && <Figure label={job.outcome ? "machineLastCost" : "costSoFar"}>{cost(job.cost.amount, job.cost.currency)}</Figure>}
-      {state === "running" ? <LiveUse job={job!} /> : <Figure label="machineFiles">{bytes(machine.bytes)}</Figure>}
+      {children}
     </dl>
   );
 }
@@ -136,7 +137,11 @@ export function MachineRow({ machine, children }: { machine: Machine; children?:
       {problem && <p class="band problem">{t("workspaceUnsaved", sentence(machine.problem_code, machine.problem_values))}</p>}
       <RestoredFiles machine={machine} />
       <UnsavedFiles machine={machine} />
-      {children ?? <Facts machine={machine} />}
+      {children ?? (
+        <Facts machine={machine}>
+          {state === "running" ? <LiveUse job={job!} /> : <Figure label="machineFiles">{bytes(machine.bytes)}</Figure>}
+        </Facts>
+      )}
       <small>{remarkOn(machine)}</small>
     </section>
   );
