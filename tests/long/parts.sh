@@ -309,12 +309,12 @@ long_apt() (
 # real Jupyter runs a cell in Chromium, and finds its file at another site
 long_notebook() { setup_tests; setup "${notebooks[@]}"; build; python3 -B tests/integration/sessions/test_notebook.py; }
 
-# the manual's tutorial for companies with real JupyterLab, in both languages; it makes the tutorial's pictures
+# the manual's tutorial for companies with real JupyterLab and TensorBoard, in both languages; it makes the tutorial's pictures
 long_tutorial() (
   needs_micromamba
   setup_tests; build
   jupyter=$(mktemp -d); trap 'rm -rf "$jupyter"' EXIT
-  micromamba create -qy -p "$jupyter/env" --relocate-prefix /opt/conda -c conda-forge jupyterlab pip
+  micromamba create -qy -p "$jupyter/env" --relocate-prefix /opt/conda -c conda-forge jupyterlab pip tensorboard
   as_root env HANSA_JUPYTERLAB="$jupyter/env" HANSA_PROGRAMS="$build_dir/bin" HANSA_TEST_DEADLINE_S=300 \
     python3 -B tests/integration/sessions/test_tutorial.py
   cp "$build_dir"/screenshots/machine-{form,row,result}-{en,zh}.png "$build_dir/screenshots/machine-notebook-en.png" docs/companies/pictures

@@ -1,6 +1,7 @@
 """What a machine's user meets in the first hour: terminals, packages, a disk, a broken Jupyter, and files."""
 import io
 import random
+import re
 import socket
 import subprocess
 import tarfile
@@ -112,6 +113,15 @@ class MachineLife(MachineSites):
         self.when(ana, "stopped", "huge")
         self.assertIn("it asks for 921600 GiB of disk space", ana.hansa("job", huge).stdout)
         self.assertIn("--disk", ana.hansa("machine", "create", "typo", "--disk", "large").stderr)
+
+    def test_a_program_that_is_killed_for_memory_is_told_and_the_machine_goes_on(self):
+        if not re.search("memory beyond their share +yes", self.sites.kunshan.hansa("status").stdout):
+            self.skipTest("needs cgroups")
+        ana = self.customer("Plum")
+        job = self.started(ana, "create", "dev", "--mem", "64M", "--sites", "kunshan")
+        ana.hansa("shell", "-n", job, "head -c 2000000000 /dev/zero | tail")
+        self.logged(ana, job, "this session ran out of memory")
+        self.assertEqual(self.inside(ana, job, "echo on"), "on")
 
     def test_a_broken_jupyter_is_told_with_its_last_words_and_so_is_its_repair(self):
         ana = self.customer("Lotus")

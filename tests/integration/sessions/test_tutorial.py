@@ -1,7 +1,7 @@
 """docs/companies/first-model.md in Chromium. The steps are in tutorial.mjs, and its pictures go to build/screenshots.
 
-With HANSA_JUPYTERLAB, a conda environment that was made for /opt/conda, the image has real JupyterLab, and both languages are
-played. Without it, the notebook's steps are typed into the terminal.
+With HANSA_JUPYTERLAB, a conda environment that was made for /opt/conda, the image has real JupyterLab and TensorBoard, and both
+languages are played. Without it, the notebook's steps are typed into the terminal.
 """
 import io
 import json

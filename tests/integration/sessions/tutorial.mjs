@@ -118,13 +118,14 @@ await run({
   async "a port opens by its number, and the balance says what the machine holds"() {
     const port = String(world.freePort);
     await openTab(() => follow(say("Terminal", "终端")));
-    await type(`nohup python3 -m http.server ${port} --bind 127.0.0.1 >/dev/null 2>&1 & echo started-$((6 * 7))`, "started-42");
+    const server = world.hasJupyter ? `tensorboard --logdir . --port ${port}` : `python3 -m http.server ${port} --bind 127.0.0.1`;
+    await type(`nohup ${server} >/dev/null 2>&1 & echo started-$((6 * 7))`, "started-42");
     await tab.close();
     await press(say("Show a port", "访问端口"));
     await page.getByRole("spinbutton").fill(port);
     await picture("port");
     await openTab(() => page.keyboard.press("Enter"));
-    await tab.getByRole("link", { name: "train.py" }).waitFor();
+    await tab.getByText(world.hasJupyter ? "No dashboards are active" : "train.py").first().waitFor();
     await tab.close();
     await navigate(say("Balance", "余额"));
     await sees(say("Money is set aside for these jobs", "已为这些作业预留金额"));
