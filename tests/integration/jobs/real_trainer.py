@@ -56,12 +56,11 @@ class RealTrainer(unittest.TestCase):
             site.set("backend", f'guest_folders = ["{TORCH}"]')
             site.set("limits", "checkpoint_every_s = 1")
         cls.home = cls.sites.start().home
-        cls.weights = cls.person().shell("python train.py never 2>/dev/null | grep weights")
+        cls.weights = cls.person().shell(f"{TORCH}/bin/python train.py never 2>/dev/null | grep weights")
 
     @classmethod
     def person(cls):
         me = Person(cls.home)
-        me.environment["PATH"] = f"{TORCH}/bin:{me.environment['PATH']}"
         me.shell("cat >train.py", input=TRAINER)
         me.shell("cat >sweep.py", input=SWEEP)
         return me
@@ -98,12 +97,12 @@ class RealTrainer(unittest.TestCase):
 
     def test_a_sweep_has_all_its_trials_or_a_conflict_whose_advice_works(self):
         me = self.person()
-        sweep = f"rm -f journal.log*; python sweep.py 0 >&2; hansa wait $(%s --parsable -a 1-2 --wrap '{TORCH}/bin/python sweep.py 2')"
+        sweep = f"rm -f journal.log*; {TORCH}/bin/python sweep.py 0 >&2; hansa wait $(%s --parsable -a 1-2 --wrap '{TORCH}/bin/python sweep.py 2')"
         elsewhere = me.run(sweep % "sbatch --sites away")
         self.assertEqual(elsewhere.returncode, 74)
         self.assertIn("--travel never", elsewhere.stderr)
         me.shell(sweep % "sbatch --travel never")
-        self.assertEqual(me.shell("python sweep.py 0"), "4")
+        self.assertEqual(me.shell(f"{TORCH}/bin/python sweep.py 0"), "4")
 
 
 if __name__ == "__main__":
