@@ -71,12 +71,21 @@ std::optional<std::chrono::year_month> month_beginning(std::int64_t at_s, std::i
   return local_s % day_s == 0 && date.day() == day(1) ? std::optional(date.year() / date.month()) : std::nullopt;
 }
 
-std::int64_t seconds_to_compare(const Period& period) {
-  using std::chrono::sys_days;
+std::int64_t seconds_between(std::chrono::year_month first, std::chrono::year_month end) {
+  return (std::chrono::sys_days(end / 1) - std::chrono::sys_days(first / 1)).count() * day_s;
+}
+
+Span span_to_compare(const Period& period) {
+  constexpr std::chrono::months one_month(1);
+  const auto length_s = period.until_s - period.from_s;
   const auto first = month_beginning(period.from_s, period.utc_offset_minutes);
   const auto end = month_beginning(period.until_s, period.utc_offset_minutes);
-  if (!first || !end) return period.until_s - period.from_s;
-  return (sys_days(*first / 1) - sys_days((*first - (*end - *first)) / 1)).count() * day_s;
+  if (first && end) return {period.from_s - seconds_between(*first - (*end - *first), *first), period.from_s};
+  if (first && period.ends_now && length_s < seconds_between(*first, *first + one_month)) {
+    const auto from_s = period.from_s - seconds_between(*first - one_month, *first);
+    return {from_s, std::min(from_s + length_s, period.from_s)};
+  }
+  return {period.from_s - length_s, period.from_s};
 }
 
 }  // namespace
@@ -102,9 +111,10 @@ Result<Period> read_period(std::string_view since, std::string_view until, WallT
 }
 
 Period period_before(const Period& period, WallTime now) {
-  const auto length_s = seconds_to_compare(period);
-  const auto step_s = std::max(period.step_s, step_for({period.from_s - length_s, period.from_s}, now.unix_ms / 1'000));
-  const auto until_s = step_start(period.from_s, step_s, period.utc_offset_minutes);
+  const auto span = span_to_compare(period);
+  const auto length_s = span.until_s - span.from_s;
+  const auto step_s = std::max(period.step_s, step_for(span, now.unix_ms / 1'000));
+  const auto until_s = step_start(span.until_s, step_s, period.utc_offset_minutes);
   return {.from_s = until_s - std::max<std::int64_t>(1, (length_s + step_s / 2) / step_s) * step_s,
           .until_s = until_s,
           .step_s = step_s,

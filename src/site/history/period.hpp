@@ -39,8 +39,9 @@ struct Period {
 Result<Period> read_period(std::string_view since, std::string_view until, WallTime now,
                            std::int32_t utc_offset_minutes);
 
-// What a period is compared with: as many calendar months if it consists of whole ones, and else the same length of
-// time. It never overlaps the period. Where only longer steps are still kept, it is rounded to those.
+// What a period is compared with. Whole calendar months get as many months, the running month gets the same days of
+// the last one, and any other period gets the same length of time. The result never overlaps the period. Where only
+// longer steps are still kept, it is rounded to those.
 Period period_before(const Period& period, WallTime now);
 
 }  // namespace hansa::history

@@ -81,7 +81,7 @@ await run({
     await sees(/^Cost.*CNY–$/, ".comparison tr");
     await choose("Period", "7d");
     await sees(/^Cost.*CNY[+−][\d,.]+ CNY$/, ".comparison tr");
-    await sees(/^Used\d+%\d+%([+−]\d+ points|Unchanged)$/, ".comparison tr");
+    await sees(/^Cards in use\d+%\d+%([+−]\d+ points|Unchanged)$/, ".comparison tr");
     await choose("Period", "30d");
     await sees("therefore not compared", ".comparison");
     await inspect("city-en");

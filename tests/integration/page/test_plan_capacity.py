@@ -79,7 +79,23 @@ class Planner(unittest.TestCase):
         self.assertRegex(self.capacity("--since 40d --by region --noheader").stdout, r"(?m)^cn/west/gansu .* Gansu$")
 
     def test_a_choice_without_figures_is_answered_with_the_known_regions_and_models(self):
-        self.assertRegex(self.capacity("--since 40d --region suzhou").stderr, "recorded for suzhou: .*cn/east/suzhou.*nvidia-h800")
+        for form in ([], ["--csv"], ["--json"]):
+            done = self.sites.hub.hansa("capacity", "--since", "40d", "--region", "suzho", *form)
+            self.assertEqual((done.returncode != 0, done.stdout), (True, ""))
+            self.assertRegex(done.stderr, "recorded for suzho: .*cn/east/suzhou.*nvidia-h800")
+
+    def test_a_region_and_a_model_may_be_typed_as_the_screen_shows_them(self):
+        for region in ("Suzhou", "苏州", "CN/East/Suzhou", "cn/east/suzhou/"):
+            printed = self.capacity(f"--since 40d --region {region} --model 'NVIDIA H800'").stdout
+            self.assertRegex(printed, r"^Suzhou \(cn/east/suzhou\).*\n.*\n.*\nnvidia-h800 ")
+
+    def test_the_period_is_named_in_the_sites_time_zone_wherever_the_reader_is(self):
+        printed = self.as_reader(self.sites.hub, "TZ=EST5 hansa capacity --since 2026-03 --until 2026-03").stdout
+        self.assertIn("from 2026-03-01 00:00 +0000 to 2026-04-01 00:00 +0000", printed)
+
+    def test_shortages_are_compared_only_with_a_period_that_was_recorded_as_well(self):
+        self.assertRegex(self.capacity("--since 7d").stdout, r"period before.*\n.* HOURS SHORT +MISSING AT PEAK\n")
+        self.assertRegex(self.capacity("--since 25d").stdout, r"(?s)period before[^\n]*\n[^\n]* SEEN%\n.*Shortages are not compared")
 
     def test_a_week_is_compared_with_the_week_before(self):
         first, second, third = (time.strftime("%FT%H:00:00Z", time.gmtime(time.time() - days * 86_400)) for days in (15, 8, 1))
@@ -101,7 +117,7 @@ class Planner(unittest.TestCase):
 
     def test_options_that_make_no_sense_are_refused(self):
         for line, advice in (("capacity --csv", "needs --since"), ("capacity --model a100", "needs --since"),
-                             ("capacity --since 1d --by user", "model, region, site"),
+                             ("capacity --since 1d --model a100 --model h800", "only once"), ("capacity --since 1d --by user", "model, region, site"),
                              ("capacity --since 1d --csv --json", "not both"), ("sites --trust --anonymous", "not both")):
             done = self.sites.hub.hansa(*line.split())
             self.assertEqual((done.returncode != 0, done.stdout), (True, ""))

@@ -1,16 +1,17 @@
 #include "src/clients/command/verbs/capacity_history.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <cstdio>
 
 #include "hansa/types/time.hpp"
 #include "hansa/types/translation.hpp"
 #include "src/api/json/csv.hpp"
 #include "src/clients/command/text/json_read.hpp"
-#include "src/clients/command/text/language.hpp"
 #include "src/clients/command/text/listed_period.hpp"
 #include "src/clients/command/text/table.hpp"
 #include "src/clients/command/text/times.hpp"
+#include "src/clients/command/verbs/capacity_choice.hpp"
 
 namespace hansa::client {
 namespace {
@@ -27,12 +28,6 @@ Cell reported_money(const nlohmann::json& row, const char* field) {
   auto cell = reported_figure(row, field, 2);
   if (cell.text != "?" && !text_of(row, "currency").empty()) cell.text += " " + text_of(row, "currency");
   return cell;
-}
-
-// Empty if the region has no title.
-std::string title_of_region(const nlohmann::json& report, const std::string& region) {
-  const auto title = object_of(object_of(report, "region_titles"), region.c_str());
-  return text_of(title, language_of_terminal() == Language::zh ? "zh" : "en");
 }
 
 // The total has no shortage, because each model is short at its own times.
@@ -93,36 +88,47 @@ Cell compared_figure(const nlohmann::json& row, const std::string& field, int de
   return Cell::number(before.text + " -> " + reported_figure(row, field.c_str(), decimals, factor).text);
 }
 
-std::vector<Cell> compared_row(const nlohmann::json& row, const std::string& by) {
+std::vector<Cell> compared_row(const nlohmann::json& row, const std::string& by, bool with_shortages) {
   const auto model = text_of(row, "model"), place = text_of(row, by.c_str());
   std::vector<Cell> cells{model.empty() ? tr("all cards") : model, compared_figure(row, "units"),
                           compared_figure(row, "utilisation", 0, 100), compared_figure(row, "waiting"),
                           compared_figure(row, "seen", 0, 100)};
-  if (by != "model") {
-    cells.emplace(cells.begin(), place.empty() ? "-" : place);
-  } else {
+  if (by != "model") cells.emplace(cells.begin(), place.empty() ? "-" : place);
+  if (with_shortages) {
     cells.push_back(model.empty() ? Cell::number("-") : compared_figure(row, "short_hours"));
+    cells.push_back(model.empty() ? Cell::number("-") : compared_figure(row, "peak_missing", 0));
   }
   return cells;
 }
 
+// In the site's time zone, in which the report's days begin.
 std::string reported_moment(const nlohmann::json& report, const char* field) {
-  return show_moment(number_of(report, field) / 1'000);
+  const auto offset = static_cast<int>(number_of(report, "utc_offset_minutes"));
+  const WallTime shifted{static_cast<std::int64_t>(number_of(report, field)) + offset * 60'000L};
+  char zone[16];
+  std::snprintf(zone, sizeof zone, " %c%02d%02d", offset < 0 ? '-' : '+', std::abs(offset) / 60, std::abs(offset) % 60);
+  return format_utc_seconds(shifted).substr(0, 16).replace(10, 1, " ") + zone;
+}
+
+// Sums and peaks of a period that was recorded only in part would show a change that never happened.
+bool periods_were_seen_alike(const nlohmann::json& report) {
+  const auto total = object_of(report, "total");
+  return std::abs(number_of(total, "seen") - number_of(total, "previous_seen")) < 0.05;
 }
 
 void print_capacity_comparison(const nlohmann::json& report, const nlohmann::json& rows, const std::string& by,
                                bool coloured) {
   if (!report.contains("previous_from_ms") || rows.empty()) return;
   Table table{.header = {N_("MODEL"), N_("UNITS"), N_("USED%"), N_("WAITING"), N_("SEEN%")}, .rows = {}};
-  if (by == "model") {
-    table.header.emplace_back(N_("HOURS SHORT"));
-  } else {
-    table.header.emplace(table.header.begin(), by == "site" ? N_("SITE") : N_("REGION"));
-  }
-  for (const auto& row : rows) table.rows.push_back(compared_row(row, by));
+  const bool with_shortages = by == "model" && periods_were_seen_alike(report);
+  if (by != "model") table.header.emplace(table.header.begin(), by == "site" ? N_("SITE") : N_("REGION"));
+  if (with_shortages) table.header.insert(table.header.end(), {N_("HOURS SHORT"), N_("MISSING AT PEAK")});
+  for (const auto& row : rows) table.rows.push_back(compared_row(row, by, with_shortages));
   const auto heading = tr("Changes since the period before, {} to {}:", reported_moment(report, "previous_from_ms"),
                           reported_moment(report, "previous_until_ms"));
   print("\n" + heading + "\n" + table.text(coloured));
+  if (by == "model" && !with_shortages)
+    print(tr("Shortages are not compared, because different shares of the two periods were recorded.") + "\n");
 }
 
 // The west's share says nothing about one region: it is 0% for any city in the east.
@@ -142,34 +148,12 @@ bool has_cards_without_speed(const nlohmann::json& row) {
   return text_of(row, "model") != "cpu" && number_of(row, "units") > 0 && number_of(row, "pflops") <= 0;
 }
 
-// "Suzhou (cn/east/suzhou), a100". Empty if neither a region nor a model was chosen.
-std::string capacity_choice_text(const nlohmann::json& report, const Args& args) {
-  const auto region = args.last("region").value_or(""), model = args.last("model").value_or("");
-  const auto title = title_of_region(report, region);
-  const auto place = title.empty() ? region : title + " (" + region + ")";
-  return place + (place.empty() || model.empty() ? "" : ", ") + model;
-}
-
-std::string recorded_choices(const nlohmann::json& report, const char* field) {
-  std::string text;
-  for (const auto& each : list_of(report, field)) {
-    if (each.is_string()) text += (text.empty() ? "" : ", ") + each.get<std::string>();
-  }
-  return text.empty() ? "-" : text;
-}
-
-std::string why_no_capacity(const nlohmann::json& report, const std::string& choice) {
-  if (choice.empty() || list_of(report, "model_choices").empty())
-    return tr("this site has recorded no capacity in that period");
-  return tr("nothing was recorded for {}: that period has the regions {} and the models {}", choice,
-            recorded_choices(report, "region_choices"), recorded_choices(report, "model_choices"));
-}
-
-void print_capacity_report(const nlohmann::json& report, const Args& args, const std::string& by, bool coloured) {
+void print_capacity_report(const nlohmann::json& report, const Args& args, const CapacityChoice& choice,
+                           const std::string& by, bool coloured) {
   if (flag_of(report, "simulated")) complain(tr("these figures are simulated, not measured"));
-  const auto choice = capacity_choice_text(report, args);
   auto rows = list_of(report, (by + "s").c_str());
-  if (rows.empty() && !report.contains("other_regions")) complain(why_no_capacity(report, choice));
+  if (rows.empty() && !report.contains("other_regions"))
+    complain(tr("this site has recorded no capacity in that period"));
   if (std::ranges::any_of(list_of(report, "sites"), has_cards_without_speed))
     complain(tr("PFLOPS leave out the cards whose site declares no speed: --by site shows them with '?'"));
   if (args.has("noheader")) {
@@ -177,13 +161,13 @@ void print_capacity_report(const nlohmann::json& report, const Args& args, const
     table.header.clear();
     return print(table.text(coloured));
   }
-  if (!choice.empty()) print(choice + "\n");
+  if (choice.is_made()) print(capacity_choice_text(report, choice) + "\n");
   print(tr("Means from {} to {}:", reported_moment(report, "from_ms"), reported_moment(report, "until_ms")) + "\n");
   if (!rows.empty()) rows.push_back(object_of(report, "total"));
   print(capacity_history_table(report, rows, by).text(coloured));
   print_capacity_comparison(report, rows, by, coloured);
   print_history_of_other_regions(report, coloured);
-  print_capacity_spending(report, !args.has("region"), coloured);
+  print_capacity_spending(report, choice.region.empty(), coloured);
 }
 
 // A month, a day or an age is sent as typed, so that the site reads it in its own time zone. Other times go in UTC.
@@ -199,15 +183,29 @@ Result<std::string> capacity_time_parameter(const Args& args, const std::string&
   return "&" + option + "=" + escape(text);
 }
 
-Result<std::string> capacity_history_target(const Args& args, bool as_csv) {
+Result<std::string> ask_for_capacity(Context& context, const Args& args, const CapacityChoice& choice,
+                                     const std::string& format) {
   const auto since = capacity_time_parameter(args, "since");
   const auto until = capacity_time_parameter(args, "until");
   if (!since || !until) return (since ? until : since).error();
-  auto target = std::string("/v1/capacity/history?format=") + (as_csv ? "csv" : "json") + *since + *until;
-  for (const auto* option : {"region", "model"}) {
-    if (const auto value = args.last(option)) target.append("&").append(option).append("=").append(escape(*value));
-  }
-  return target;
+  auto target = "/v1/capacity/history?format=" + format + *since + *until;
+  if (!choice.region.empty()) target += "&region=" + escape(choice.region);
+  if (!choice.model.empty()) target += "&model=" + escape(choice.model);
+  auto reply = context.daemon.ask({.target = target});
+  if (!reply) return reply.error();
+  return std::move(reply->body);
+}
+
+// Only a report tells which regions and models there are, so a choice costs a request of its own.
+Result<CapacityChoice> checked_capacity_choice(Context& context, const Args& args, const CapacityChoice& choice) {
+  if (!choice.is_made()) return choice;
+  const auto body = ask_for_capacity(context, args, choice, "json");
+  const auto report = body ? parse_answer(*body) : body.error();
+  if (!report) return report.error();
+  const auto refused = refuse_capacity_choice(*report, choice);
+  if (!refused) return choice;
+  const auto recorded = with_recorded_region(choice, *report);
+  return recorded == choice ? *refused : checked_capacity_choice(context, args, recorded);
 }
 
 }  // namespace
@@ -219,14 +217,15 @@ Outcome show_capacity_history(Context& context, const Args& args) {
   if (by != "model" && by != "region" && by != "site")
     return usage_error("--by: " + tr("'{}' is unknown: choose one of {}", by, "model, region, site"));
   if (as_csv && args.has("json")) return usage_error(tr("give either --json or --csv, not both"));
-  const auto target = capacity_history_target(args, as_csv);
-  const auto reply = target ? context.daemon.ask({.target = *target}) : target.error();
-  if (!reply) return reply.error();
-  if (as_csv) return print(reply->body.substr(args.has("excel") ? 0 : excel_mark.size())), 0;
-  if (args.has("json")) return print(reply->body + "\n"), 0;
-  const auto report = parse_answer(reply->body);
+  const auto typed = read_capacity_choice(args);
+  const auto choice = typed ? checked_capacity_choice(context, args, *typed) : typed;
+  const auto body = choice ? ask_for_capacity(context, args, *choice, as_csv ? "csv" : "json") : choice.error();
+  if (!body) return body.error();
+  if (as_csv) return print(body->substr(args.has("excel") ? 0 : excel_mark.size())), 0;
+  if (args.has("json")) return print(*body + "\n"), 0;
+  const auto report = parse_answer(*body);
   if (!report) return report.error();
-  print_capacity_report(*report, args, by, context.coloured);
+  print_capacity_report(*report, args, *choice, by, context.coloured);
   return 0;
 }
 

@@ -203,6 +203,13 @@ function periods(): string[][] {
   return [...latest, ...monthsUpTo(thisMonth).slice(0, 37)];
 }
 
+// The first and the last day of a month or of a day. An age such as "30d" has neither.
+function daysOf(end: string): string[] {
+  const [year, month, day] = end.split("-").map(Number);
+  if (!month) return ["", ""];
+  return day ? [end, end] : [`${end}-01`, `${end}-${new Date(year, month, 0).getDate()}`];
+}
+
 // A choice from the address stays in the list, even if this period has nothing of it.
 function optionsOf(all: string, known: string[] = [], chosen: string, nameOf: (key: string) => string): string[][] {
   return [["", all], ...[...new Set([...known, chosen])].filter(Boolean).map((key) => [key, nameOf(key)])];
@@ -221,7 +228,6 @@ export function Planning() {
     since.set(period);
     filter("until").set(endOf(period));
   };
-  const dayOf = ({ value, set }: typeof since) => ({ value: value.length === 10 ? value : "", set });
   const saveCsv = () => download(`capacity/history?${query}&format=csv`, `${fileName}.csv`).catch(reportError);
   return (
     <>
@@ -230,8 +236,8 @@ export function Planning() {
         <Choice label="model" {...model} options={models} />
         <Choice label="planPeriod" value={until.value === endOf(since.value) ? since.value : ""} set={choose} options={periods()} />
         <Choice label="planMeasure" {...measure} options={[["pflops", "PFLOPS"], ["cards", t("planCards")]]} />
-        <Field label="planFrom" type="date" {...dayOf(since)} />
-        <Field label="planUntil" type="date" {...dayOf(until)} />
+        <Field label="planFrom" type="date" {...since} value={daysOf(since.value)[0]} />
+        <Field label="planUntil" type="date" {...until} value={daysOf(until.value)[1]} />
         <button onClick={saveCsv}>{t("statementCsv")}</button>
         <button onClick={() => print()}>{t("statementPrint")}</button>
       </div>

@@ -24,7 +24,7 @@ function meanLines(row: Row, measure: Measure): Line[] {
   const asShown = (share: Value) => share && Math.round(share * 100) / 100;
   return [
     { name: t("planCapacity"), ...size },
-    { name: t("planUsed"), now: asShown(row.utilisation), before: asShown(row.previous_utilisation), show: percent, showChange },
+    { name: t(row.model === "cpu" ? "busyCores" : "planCardsUsed"), now: asShown(row.utilisation), before: asShown(row.previous_utilisation), show: percent, showChange },
     { name: t("planWaiting"), now: row.waiting, before: row.previous_waiting, show: units },
   ];
 }

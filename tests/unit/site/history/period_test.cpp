@@ -45,6 +45,14 @@ TEST(Period, MonthsAreComparedWithMonthsAndAnyOtherPeriodWithItsLength) {
   EXPECT_EQ(before("12h"), "2026-12-31T00:00:00Z 2026-12-31T12:00:00Z");
 }
 
+TEST(Period, TheRunningMonthIsComparedWithTheSameDaysOfTheLastOne) {
+  EXPECT_EQ(before("2027-01", "2027-01"), "2026-11-30T16:00:00Z 2026-12-01T00:00:00Z");
+  const WallTime end_of_march{1'806'451'200'000};  // 2027-03-31 at 00:00 in UTC
+  const auto february = period_before(*read_period("2027-03", "", end_of_march, 0), end_of_march);
+  EXPECT_EQ(format_utc_seconds({february.from_s * 1'000}), "2027-02-01T00:00:00Z");
+  EXPECT_EQ(format_utc_seconds({february.until_s * 1'000}), "2027-03-01T00:00:00Z");
+}
+
 TEST(Period, ThePeriodBeforeHasStepsThatAreStillKeptAndNeverOverlaps) {
   const auto period = *asked_in_china("2026-12-30T10:20:00Z");
   const auto previous = period_before(period, {1'798'761'600'000});
