@@ -243,7 +243,7 @@ long_training() (
   setup_tests; build
   torch=$(mktemp -d -p /var/tmp); trap 'as_root rm -rf "$torch"' EXIT; chmod 755 "$torch"
   micromamba create -qy -p "$torch/env" -c conda-forge pytorch-cpu numpy 'libblas=*=*openblas' lightning tensorboard \
-    transformers accelerate mlflow-skinny optuna
+    transformers accelerate mlflow-skinny optuna 'httpcore>=1.0.9'  # transformers can't import older ones in Python 3.14
   for script in slurm/real_training.py jobs/real_trainer.py; do
     as_root env HANSA_TORCH="$torch/env" HANSA_PROGRAMS="$build_dir/bin" HANSA_TEST_DEADLINE_S=300 python3 -B "tests/integration/$script"
   done

@@ -80,7 +80,7 @@ class RealTrainer(unittest.TestCase):
         self.assert_ends_as_undisturbed(me, self.train(me, "fails", "--sites away --retries 1"))
         failed = self.train(me, "fails")
         me.run(f"hansa wait {failed}")
-        self.assert_ends_as_undisturbed(me, re.search(r"as (\S+)", me.shell(f"scontrol requeue {failed} 2>&1"))[1])
+        self.assert_ends_as_undisturbed(me, re.search(r"again as (\S+)", me.shell(f"scontrol requeue {failed} 2>&1"))[1])
 
     def test_after_a_dead_host_the_copy_beside_growing_metrics_gives_the_same_weights(self):
         me = self.person()
