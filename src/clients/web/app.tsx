@@ -46,7 +46,7 @@ function Message() {
     <div role="status">
       {state.lost && <span class="unseen">{t("noAnswer")}</span>}
       {message && (
-        <p key={message} class={message.fades ? "message row fading" : "message row"} onAnimationEnd={closeMessage}>
+        <p key={message} class={`message row ${message.isError ? "error" : message.fades ? "fading" : ""}`} onAnimationEnd={closeMessage}>
           {message.text}
           {message.isError && <ManualLink />}
           {message.undo && <button onClick={message.undo}>{t("undo")}</button>}
@@ -223,7 +223,10 @@ async function readFront(): Promise<void> {
 
 const theme = localStorage.getItem("theme");
 setTheme(theme ? theme === "dark" : matchMedia("(prefers-color-scheme: dark)").matches);
-addEventListener("hashchange", () => takeCode().then(redraw));
+addEventListener("hashchange", () => {
+  if (state.message?.undo) closeMessage(); // the next screen does not show what Undo would change
+  takeCode().then(redraw);
+});
 Promise.all([speak(language), readFront()])
   .then(takeCode)
   .then(() => render(<App />, document.getElementById("app")!));

@@ -70,8 +70,15 @@ await run({
     await page.route("**/v1/jobs/actions", (route) => route.fulfill({ status: 413, body: "" }));
     await press("Undo");
     await page.mouse.move(0, 0);
-    await message().locator(".manual-link").waitFor();
+    await page.locator(".message.error .manual-link").waitFor();
     await page.evaluate(() => document.activeElement.blur());
     assert.deepEqual(await timersOfMessage(), []);
+  },
+  async "Undo does not follow the reader to another screen"() {
+    await page.unroute("**/v1/jobs/actions");
+    await press("Release");
+    await sees("Undo", ".message");
+    await page.goBack();
+    await message().waitFor({ state: "detached" });
   },
 });

@@ -76,6 +76,11 @@ await run({
     await sees("Most often shortNone", ".cards");
     await choose("Region", "cn/east/suzhou");
   },
+  async "a last day alone gives the 30 days up to it"() {
+    await page.getByLabel("Last day").fill("2026-03-31");
+    await sees("Nothing was recorded");
+    await choose("Period", "30d");
+  },
   async "a week is compared with the week before, but a month's cost not with that of one day"() {
     await sees("Shortages and costs are therefore not compared", ".comparison");
     await sees(/^Cost.*CNY–$/, ".comparison tr");
@@ -109,6 +114,16 @@ await run({
     await choose("Period", "7d");
     await sees("Cards in useUnknown", ".cards");
     assert.deepEqual([await isPainted("use", 0.5), await isPainted("supply", 0.5)], [false, false]);
+  },
+  async "work that waits for a model without cards, or for any model, has a row on the overview"() {
+    const answer = await api("sites");
+    answer.sites.find((site) => site.self).waiting = [{ model: "any", units: 3 }, { model: "nvidia-v100", units: 5 }];
+    await page.route("**/v1/sites", (route) => route.fulfill({ json: answer }));
+    await navigate("Overview");
+    await page.reload();
+    await sees("Any model3 waiting", ".model-bars > div");
+    await sees("NVIDIA V1005 waiting", ".model-bars > div");
+    await examine("hub-waiting");
   },
   async "a broken card is not busy"() {
     const answer = await api("sites");

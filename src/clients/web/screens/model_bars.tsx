@@ -15,6 +15,10 @@ export function ModelBars({ title, pools, waiting = [] }: { title: Text; pools: 
   const counted = (pool: Pool) => (pool.accelerators_per_node > 0 ? pool.model || "other" : "cpu");
   const models = grouped(pools.filter((pool) => pool.units > 0), counted).sort(([, a], [, b]) => busyShare(b) - busyShare(a));
   const waitingFor = (model: string) => sum(waiting ?? [], (each) => (each.model === model ? each.units : 0));
+  // Jobs also wait for any model, and for one whose sites are down.
+  for (const { model } of waiting ?? []) {
+    if (!models.some(([name]) => name === model)) models.push([model, []]);
+  }
   if (models.length === 0) return null;
   return (
     <Panel title={title}>
@@ -23,7 +27,7 @@ export function ModelBars({ title, pools, waiting = [] }: { title: Text; pools: 
           <div>
             <dt>{modelOf({ model })}</dt>
             <dd>
-              <PoolUse pools={all} />
+              {all.length > 0 && <PoolUse pools={all} />}
               {waitingFor(model) > 0 && <small>{t("unitsWaiting", amount(waitingFor(model)))}</small>}
             </dd>
           </div>

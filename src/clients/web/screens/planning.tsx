@@ -218,7 +218,7 @@ function optionsOf(all: string, known: string[] = [], chosen: string, nameOf: (k
 export function Planning() {
   const [since, until, measure] = [filter("since", "30d"), filter("until"), filter("in", "pflops")];
   const [region, model] = [filter("region"), filter("model")];
-  const query = queryOf({ since: since.value || "30d", until: until.value, region: region.value, model: model.value });
+  const query = queryOf({ since: since.value || (until.value ? "" : "30d"), until: until.value, region: region.value, model: model.value });
   const answer = useReport(query);
   const regions = optionsOf(t("planAllRegions"), answer.value?.region_choices, region.value, regionWithPath);
   const models = optionsOf(t("planAllModels"), answer.value?.model_choices, model.value, (key) => modelOf({ model: key }));
@@ -227,6 +227,11 @@ export function Planning() {
   const choose = (period: string) => {
     since.set(period);
     filter("until").set(endOf(period));
+  };
+  // Without a first day, the period is the 30 days that end with the last day.
+  const chooseLastDay = (day: string) => {
+    if (since.value.endsWith("d")) since.set("");
+    filter("until").set(day);
   };
   const saveCsv = () => download(`capacity/history?${query}&format=csv`, `${fileName}.csv`).catch(reportError);
   return (
@@ -237,8 +242,8 @@ export function Planning() {
         <Choice label="planPeriod" value={until.value === endOf(since.value) ? since.value : ""} set={choose} options={periods()} />
         <Choice label="planMeasure" {...measure} options={[["pflops", "PFLOPS"], ["cards", t("planCards")]]} />
         <Field label="planFrom" type="date" {...since} value={daysOf(since.value)[0]} />
-        <Field label="planUntil" type="date" {...until} value={daysOf(until.value)[1]} />
-        <button onClick={saveCsv}>{t("statementCsv")}</button>
+        <Field label="planUntil" type="date" set={chooseLastDay} value={daysOf(until.value)[1]} />
+        <button onClick={saveCsv} disabled={Boolean(answer.error)}>{t("statementCsv")}</button>
         <button onClick={() => print()}>{t("statementPrint")}</button>
       </div>
       {answer.value ? (
