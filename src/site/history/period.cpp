@@ -114,7 +114,8 @@ Period period_before(const Period& period, WallTime now) {
   const auto span = span_to_compare(period);
   const auto length_s = span.until_s - span.from_s;
   const auto step_s = std::max(period.step_s, step_for(span, now.unix_ms / 1'000));
-  const auto until_s = step_start(span.until_s, step_s, period.utc_offset_minutes);
+  const auto rounded_end_s = std::max(span.until_s + step_s / 2, span.from_s + step_s);
+  const auto until_s = step_start(std::min(rounded_end_s, period.from_s), step_s, period.utc_offset_minutes);
   return {.from_s = until_s - std::max<std::int64_t>(1, (length_s + step_s / 2) / step_s) * step_s,
           .until_s = until_s,
           .step_s = step_s,

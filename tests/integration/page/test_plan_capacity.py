@@ -88,6 +88,7 @@ class Planner(unittest.TestCase):
         for region in ("Suzhou", "苏州", "CN/East/Suzhou", "cn/east/suzhou/"):
             printed = self.capacity(f"--since 40d --region {region} --model 'NVIDIA H800'").stdout
             self.assertRegex(printed, r"^Suzhou \(cn/east/suzhou\).*\n.*\n.*\nnvidia-h800 ")
+        self.assertIn("\nhuawei-ascend910b ", self.capacity("--since 40d --model 'Huawei Ascend 910B'").stdout)
 
     def test_the_period_is_named_in_the_sites_time_zone_wherever_the_reader_is(self):
         printed = self.as_reader(self.sites.hub, "TZ=EST5 hansa capacity --since 2026-03 --until 2026-03").stdout
@@ -117,7 +118,8 @@ class Planner(unittest.TestCase):
 
     def test_options_that_make_no_sense_are_refused(self):
         for line, advice in (("capacity --csv", "needs --since"), ("capacity --model a100", "needs --since"),
-                             ("capacity --since 1d --model a100 --model h800", "only once"), ("capacity --since 1d --by user", "model, region, site"),
+                             ("capacity --since 1d --model a100 --model h800", "only once"), ("capacity --since 2026-03 --until 2026-03 --region cn --csv", "no capacity in that period"),
+                             ("capacity --since 1d --by user", "model, region, site"),
                              ("capacity --since 1d --csv --json", "not both"), ("sites --trust --anonymous", "not both")):
             done = self.sites.hub.hansa(*line.split())
             self.assertEqual((done.returncode != 0, done.stdout), (True, ""))

@@ -1,6 +1,7 @@
 #include "src/clients/command/verbs/capacity_choice.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <ranges>
 
 #include "hansa/types/letter_case.hpp"
@@ -28,6 +29,18 @@ std::string title_of_region_in(const nlohmann::json& report, const std::string& 
   return text_of(object_of(object_of(report, "region_titles"), region.c_str()), language);
 }
 
+std::string without_separators(const std::string& name) {
+  auto letters = in_lower_case(name);
+  std::erase_if(letters, [](char c) { return c == ' ' || c == '-'; });
+  return letters;
+}
+
+std::string only_match(const std::string& typed, std::vector<std::string> names, const auto& matches) {
+  if (typed.empty() || std::ranges::contains(names, typed)) return typed;
+  std::erase_if(names, std::not_fn(matches));
+  return names.size() == 1 ? names.front() : typed;
+}
+
 }  // namespace
 
 Result<CapacityChoice> read_capacity_choice(const Args& args) {
@@ -37,20 +50,18 @@ Result<CapacityChoice> read_capacity_choice(const Args& args) {
   }
   CapacityChoice choice{.region = args.last("region").value_or(""), .model = args.last("model").value_or("")};
   if (choice.region.ends_with('/')) choice.region.pop_back();
-  std::ranges::replace(choice.model, ' ', '-');
   return choice;
 }
 
-CapacityChoice with_recorded_region(CapacityChoice choice, const nlohmann::json& report) {
-  auto regions = recorded_choices(report, "region_choices");
-  if (choice.region.empty() || std::ranges::contains(regions, choice.region)) return choice;
-  const auto typed = in_lower_case(choice.region);
-  std::erase_if(regions, [&](const std::string& region) {
-    return !("/" + region).ends_with("/" + typed) && typed != in_lower_case(title_of_region_in(report, region, "en")) &&
-           typed != in_lower_case(title_of_region_in(report, region, "zh"));
-  });
-  if (regions.size() == 1) choice.region = regions.front();
-  return choice;
+CapacityChoice as_recorded(const CapacityChoice& choice, const nlohmann::json& report) {
+  const auto region = in_lower_case(choice.region), model = without_separators(choice.model);
+  const auto is_region = [&](const std::string& path) {
+    return ("/" + path).ends_with("/" + region) || region == in_lower_case(title_of_region_in(report, path, "en")) ||
+           region == in_lower_case(title_of_region_in(report, path, "zh"));
+  };
+  const auto is_model = [&](const std::string& name) { return without_separators(name).ends_with(model); };
+  return {.region = only_match(choice.region, recorded_choices(report, "region_choices"), is_region),
+          .model = only_match(choice.model, recorded_choices(report, "model_choices"), is_model)};
 }
 
 std::string title_of_region(const nlohmann::json& report, const std::string& region) {
@@ -66,7 +77,9 @@ std::string capacity_choice_text(const nlohmann::json& report, const CapacityCho
 std::optional<Error> refuse_capacity_choice(const nlohmann::json& report, const CapacityChoice& choice) {
   const bool has_figures =
       !list_of(report, "models").empty() || !list_of(report, "spending").empty() || report.contains("other_regions");
-  if (has_figures || !choice.is_made() || list_of(report, "model_choices").empty()) return std::nullopt;
+  if (has_figures || !choice.is_made()) return std::nullopt;
+  if (list_of(report, "model_choices").empty())
+    return not_found(tr("this site has recorded no capacity in that period"));
   return not_found(tr("nothing was recorded for {}: that period has the regions {} and the models {}",
                       capacity_choice_text(report, choice), recorded_choices_text(report, "region_choices"),
                       recorded_choices_text(report, "model_choices")));

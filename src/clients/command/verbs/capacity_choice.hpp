@@ -19,9 +19,9 @@ struct CapacityChoice {
 
 Result<CapacityChoice> read_capacity_choice(const Args& args);
 
-// Finds the path of a region that was typed as its title, as the end of its path, or in capitals.
-// The choice stays as it is unless exactly one of the report's regions fits.
-CapacityChoice with_recorded_region(CapacityChoice choice, const nlohmann::json& report);
+// Gives the report's names for a region that was typed as its title or as the end of its path, and for a model that was
+// typed with spaces. A name stays as it was typed unless exactly one of the report's fits.
+CapacityChoice as_recorded(const CapacityChoice& choice, const nlohmann::json& report);
 
 // Empty if the region has no title.
 std::string title_of_region(const nlohmann::json& report, const std::string& region);
@@ -29,7 +29,7 @@ std::string title_of_region(const nlohmann::json& report, const std::string& reg
 // Such as "Suzhou (cn/east/suzhou), a100".
 std::string capacity_choice_text(const nlohmann::json& report, const CapacityChoice& choice);
 
-// An error if the period has figures, but none for the choice. It lists what can be chosen.
+// An error if the period has no figures for the choice. It lists what can be chosen.
 std::optional<Error> refuse_capacity_choice(const nlohmann::json& report, const CapacityChoice& choice);
 
 }  // namespace hansa::client

@@ -204,7 +204,7 @@ Result<CapacityChoice> checked_capacity_choice(Context& context, const Args& arg
   if (!report) return report.error();
   const auto refused = refuse_capacity_choice(*report, choice);
   if (!refused) return choice;
-  const auto recorded = with_recorded_region(choice, *report);
+  const auto recorded = as_recorded(choice, *report);
   return recorded == choice ? *refused : checked_capacity_choice(context, args, recorded);
 }
 

@@ -47,6 +47,11 @@ TEST(Period, MonthsAreComparedWithMonthsAndAnyOtherPeriodWithItsLength) {
 
 TEST(Period, TheRunningMonthIsComparedWithTheSameDaysOfTheLastOne) {
   EXPECT_EQ(before("2027-01", "2027-01"), "2026-11-30T16:00:00Z 2026-12-01T00:00:00Z");
+  for (std::int64_t minutes = 0; minutes < 24L * 60; minutes += 10) {
+    const WallTime now{1'798'761'600'000 + minutes * 60'000};
+    EXPECT_EQ(format_utc_seconds({period_before(*read_period("2027-01", "", now, 0), now).from_s * 1'000}),
+              "2026-12-01T00:00:00Z");
+  }
   const WallTime end_of_march{1'806'451'200'000};  // 2027-03-31 at 00:00 in UTC
   const auto february = period_before(*read_period("2027-03", "", end_of_march, 0), end_of_march);
   EXPECT_EQ(format_utc_seconds({february.from_s * 1'000}), "2027-02-01T00:00:00Z");
