@@ -314,7 +314,8 @@ long_tutorial() (
   needs_micromamba
   setup_tests; build
   jupyter=$(mktemp -d); trap 'rm -rf "$jupyter"' EXIT
-  micromamba create -qy -p "$jupyter/env" --relocate-prefix /opt/conda -c conda-forge jupyterlab pip tensorboard
+  micromamba create -qy -p "$jupyter/env" --relocate-prefix /opt/conda -c conda-forge jupyterlab pip tensorboard \
+    'setuptools<81'  # TensorBoard 2.20 imports pkg_resources
   as_root env HANSA_JUPYTERLAB="$jupyter/env" HANSA_PROGRAMS="$build_dir/bin" HANSA_TEST_DEADLINE_S=300 \
     python3 -B tests/integration/sessions/test_tutorial.py
   cp "$build_dir"/screenshots/machine-{form,row,result}-{en,zh}.png "$build_dir/screenshots/machine-notebook-en.png" docs/companies/pictures
