@@ -113,6 +113,7 @@ await run({
   async "Open leads to the machine, where a package is installed and the data set is read"() {
     await openTab(() => press(say("Open", "打开")));
     await (world.hasJupyter ? workInNotebook() : workInTerminal());
+    assert.equal(await tab.getByText("as the 'root' user").count(), 0);
     await tab.close();
   },
   async "a port opens by its number, and the balance says what the machine holds"() {

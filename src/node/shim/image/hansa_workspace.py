@@ -27,6 +27,7 @@ def install_into_workspace() -> None:
         sys.path.insert(place, "{}/lib/python{}.{}/site-packages".format(own, *sys.version_info))
     if not {"PIP_USER", "PIP_PREFIX", "PIP_TARGET", "HANSA_SETUP_PREFIX"} & set(os.environ) and is_plain_pip_install():
         os.environ.update({"PIP_PREFIX": own} if is_venv else {"PIP_USER": "1"})
+        os.environ.setdefault("PIP_ROOT_USER_ACTION", "ignore")  # its warning is about the system's packages
 
 
 install_into_workspace()
