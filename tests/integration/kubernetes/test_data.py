@@ -32,7 +32,7 @@ class WithClaim(WithKubernetes):
 
     def read(self, name):
         """A job that says how many MiB it can find, in any data set."""
-        return self.submit("echo $(($(find /hansa -name '*.bin' ! -path '/hansa/volumes/*' | xargs cat | wc -c) >> 20))",
+        return self.submit("echo $(($(find /hansa /hansa-data -name '*.bin' ! -path '/hansa/volumes/*' | xargs cat | wc -c) >> 20))",
                            f"--gpus 1 --dataset {name}")
 
 
