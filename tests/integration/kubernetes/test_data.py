@@ -43,10 +43,12 @@ class DataOnce(WithClaim):
         self.assertEqual([self.output(job) for job in [self.read("scans"), self.read("scans")]], ["200"] * 2)
         filled = sent_to_nodes()
         self.assertEqual(self.output(self.read("scans")), "200")
-        first, later = (filled - begun) / MIB, (sent_to_nodes() - filled) / MIB
-        print(f"two jobs at once moved {first:.1f} MiB, and the next one {later:.1f} MiB")
+        read_again = sent_to_nodes()
+        self.end_of(self.submit("true", "--gpus 1"))
+        first, later, plain = (filled - begun) / MIB, (read_again - filled) / MIB, (sent_to_nodes() - read_again) / MIB
+        print(f"two jobs at once moved {first:.1f} MiB, the next one {later:.1f} MiB, and one without data {plain:.1f} MiB")
         self.assertTrue(200 < first < 400)
-        self.assertLess(later, 20)
+        self.assertLess(later - plain, 1)
 
     def test_the_claim_shows_a_job_only_its_own_data_and_is_filled_again_when_emptied(self):
         (self.claim / "of-another.bin").write_bytes(bytes(MIB))
