@@ -82,8 +82,8 @@ void PodLink::exchange(Channel& channel, const std::string& instance) {
       if (!report) return;
       pod_clock_us = std::clamp<std::int64_t>(Report::clock_in(*report), 0, INT64_MAX / 4);
       const auto told = Report::from(*report);
-      if (orders().granted == instance) hear(told);
       listener_.on_report(instance, told);
+      if (orders().granted == instance) hear(told);
     }
     if (!pod_clock_us) continue;
     const auto given = orders_for(instance, *pod_clock_us);
@@ -230,7 +230,14 @@ void PodLink::take_exec(Channel& channel) {
   carry_stream(stream.get(), channel);
 }
 
-void PodLink::take_call(Channel& channel) const {
+// A job's first call could overtake the report of its start, and squeue would then tell the job that it does not run.
+void PodLink::await_start() {
+  std::unique_lock lock(mutex_);
+  reported_.wait_for(lock, std::chrono::seconds(5), [this] { return report_.started_ms > 0; });
+}
+
+void PodLink::take_call(Channel& channel) {
+  await_start();
   const auto spec = RunSpec::from_text(read_file_at(open_folder(folder("control")).get(), "spec").value_or(""));
   int ends[2];
   if (!spec || ::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) return;

@@ -62,7 +62,8 @@ class PodLink {
   void take_workspace(Channel& channel) const;
   void take_confirmation(Channel& channel) const;
   Status take_results(Channel& channel) const;
-  void take_call(Channel& channel) const;
+  void await_start();
+  void take_call(Channel& channel);
   std::vector<std::string> waiting_execs();
   void take_exec(Channel& channel);
   bool is_first() const { return place_.index == 0; }
