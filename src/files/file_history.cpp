@@ -65,13 +65,15 @@ void FileHistory::look(int folder, const FolderListing& listing) {
     if (!facts.is_file) continue;
     const auto [known, is_new] = files_.try_emplace(path, File{facts});
     auto& file = known->second;
-    if (!is_new && file.facts == facts) continue;
+    if (!is_new) file.changes = file.facts == facts ? 0 : file.changes + 1;
+    if (file.changes == 0) continue;
     if (!is_new) note_change(folder, path, facts, file);
     if (file.gains_lines()) growing.push_back(&file);
     has_saved = has_saved || is_new || file.was_rewritten;
   }
   for (auto* file : growing) file->outlasted_save = file->outlasted_save || has_saved;
   find_logs();
+  find_restless_file();
 }
 
 void FileHistory::note_change(int folder, const std::string& path, const FileFacts& facts, File& file) {
@@ -97,6 +99,18 @@ void FileHistory::find_logs() {
   for (const auto& [path, file] : files_) {
     const bool may_be_save = finished.empty() || (finished.contains(without_digits(path)) && !file.outlasted_save);
     if (file.gains_lines() && !may_be_save) logs_.insert(path);
+  }
+}
+
+// If files have only been removed, the last name stays.
+void FileHistory::find_restless_file() {
+  std::pair<bool, unsigned> worst{false, 0};
+  for (const auto& [path, file] : files_) {
+    if (file.changes == 0) continue;
+    if (const std::pair rank{!is_log(path), file.changes}; rank > worst) {
+      worst = rank;
+      restless_file_ = path;
+    }
   }
 }
 

@@ -35,12 +35,15 @@ class FileHistory {
   // By its name (log_names.hpp), or by what the looks have shown.
   bool is_log(const std::string& path) const;
   bool was_rewritten(const std::string& path) const;
+  // The file that has changed at the most looks in a row. It is a log only if no other file has changed.
+  const std::string& restless_file() const { return restless_file_; }
 
  private:
   struct File {
     FileFacts facts;
-    std::string end{};   // its last bytes at the previous change, if it is text
-    unsigned gains = 0;  // how often it was seen to gain lines
+    std::string end{};     // its last bytes at the previous change, if it is text
+    unsigned gains = 0;    // how often it was seen to gain lines
+    unsigned changes = 1;  // at how many looks in a row it was new or had changed
     bool was_rewritten = false;
     bool outlasted_save = false;  // it went on gaining lines after other files were saved
 
@@ -49,9 +52,11 @@ class FileHistory {
 
   static void note_change(int folder, const std::string& path, const FileFacts& facts, File& file);
   void find_logs();
+  void find_restless_file();
 
   std::map<std::string, File> files_;
   std::set<std::string> logs_;
+  std::string restless_file_;
 };
 
 }  // namespace hansa::staging

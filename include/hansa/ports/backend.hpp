@@ -379,6 +379,9 @@ class Backend {
   virtual RunUse use_of(const RunKey&) const { return {}; }
   // Of an ended run that had no chance to finish what it was writing; else unknown. Any thread; may wait for a disk.
   virtual WallTime killed_at(const RunKey&) const { return {}; }
+  // Of a run whose checkpoint folder the site has only as a copy: the file in that folder whose changes hold up the
+  // next copy. Empty if there is none. Any thread; may wait for a disk.
+  virtual std::string restless_file_of(const RunKey&) const { return {}; }
   // The accelerators that the site can look at now. Any thread; returns at once.
   virtual std::vector<CardState> cards() const { return {}; }
   // When software was last installed on a node of the pool, as far as ended runs have shown. Any thread.

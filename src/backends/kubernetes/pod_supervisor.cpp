@@ -60,6 +60,18 @@ Result<RunSteps> PodSupervisor::steps_of(const RunKey& run) {
   return steps_.contains(run) ? steps_.at(run) : RunSteps{};
 }
 
+void PodSupervisor::keep_restless_file(const RunKey& key, const PodRun& run) {
+  const auto pod =
+      std::ranges::find_if(run.pods, [](const RunPod& each) { return !each.report.restless_file.empty(); });
+  const std::lock_guard lock(mutex_);
+  restless_files_[key] = pod == run.pods.end() ? "" : pod->report.restless_file;
+}
+
+std::string PodSupervisor::restless_file_of(const RunKey& run) const {
+  const std::lock_guard lock(mutex_);
+  return restless_files_.contains(run) ? restless_files_.at(run) : "";
+}
+
 Status PodSupervisor::signal(const RunKey& run, const RunSignal& signal) {
   auto left = leave_signal(run, signal);
   loop_.post([this, run] {
@@ -152,6 +164,7 @@ void PodSupervisor::drop(const RunKey& key) {
   }
   const std::lock_guard lock(mutex_);
   steps_.erase(key);
+  restless_files_.erase(key);
   first_links_.erase(key);
 }
 
@@ -176,6 +189,7 @@ void PodSupervisor::on_report(const std::string& name, const std::string& instan
     if (&pod != &run.pods.front() || report.stage != PodStage::running) return;
     const auto& key = known_.at(name).run;
     give_sign_of_life(control_of(key).get());
+    keep_restless_file(key, run);
     const std::lock_guard lock(mutex_);
     steps_[key] = report.steps;
   });

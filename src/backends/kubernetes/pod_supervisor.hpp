@@ -64,6 +64,7 @@ class PodSupervisor final : public ShimBackend, public WorkspaceMirror {
 
   std::string machines_of(const RunKey& run) const override;
   Result<RunSteps> steps_of(const RunKey& run) override;
+  std::string restless_file_of(const RunKey& run) const override;
   Status signal(const RunKey& run, const RunSignal& signal) override;
   Result<int> open_exec(const RunKey& run) override;
   Status fetch_workspace(const RunKey& run, const std::atomic<bool>& cancelled) override;
@@ -149,6 +150,7 @@ class PodSupervisor final : public ShimBackend, public WorkspaceMirror {
   void drop(const RunKey& key);
   void learn(const std::string& name, const std::function<void(PodRun&, RunPod&)>& change);
   void keep_use(const RunKey& run, const Report& report);
+  void keep_restless_file(const RunKey& key, const PodRun& run);
   void on_report(const std::string& name, const std::string& instance, const Report& report);
   void on_pods(const std::map<std::string, Json>& pods);
   void on_pod(const std::string& name, const Json& pod, bool is_gone);
@@ -177,8 +179,9 @@ class PodSupervisor final : public ShimBackend, public WorkspaceMirror {
   Instant ask_load_at_{};
   Fd timer_;
 
-  std::mutex mutex_;  // guards steps_ and first_links_, which other threads read
+  mutable std::mutex mutex_;  // guards these three, which other threads read
   std::map<RunKey, RunSteps> steps_;
+  std::map<RunKey, std::string> restless_files_;
   std::map<RunKey, std::shared_ptr<PodLink>> first_links_;
 
   PodServer server_{std::move(cluster_.listener), cluster_.key, cluster_.programs};

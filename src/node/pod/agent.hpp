@@ -52,6 +52,7 @@ class Agent {
   };
   CheckpointStamp stamp_of_checkpoint() const;
   void look_for_logs(std::chrono::steady_clock::time_point now);
+  void report_restless_file(std::chrono::steady_clock::duration unrest);
   bool send_checkpoint(Channel& channel, const CheckpointStamp& stamp) const;
   void confirm_checkpoint(std::int64_t round) const;
   // The time from which changed files count as this pod's own. 0 in the first pod, which owns all of the job's files.

@@ -20,6 +20,7 @@ namespace {
 
 constexpr auto look_at_logs_every = std::chrono::milliseconds(100);
 constexpr auto look_at_checkpoint_every = std::chrono::milliseconds(1'000);
+constexpr auto look_for_logs_every = std::chrono::seconds(20);
 
 // Sends what a log has gained since `offset`. Each frame begins with the stream's number: 1 for stdout, 2 for stderr.
 bool send_log(Channel& channel, int control, char stream, std::int64_t& offset) {
@@ -101,15 +102,23 @@ Agent::CheckpointStamp Agent::stamp_of_checkpoint() const {
 // It looks less often than the scans do, or a text file that takes some seconds to save would count as a log.
 void Agent::look_for_logs(std::chrono::steady_clock::time_point now) {
   if (now < next_look_for_logs_) return;
-  next_look_for_logs_ = now + std::chrono::seconds(20);
+  next_look_for_logs_ = now + look_for_logs_every;
   const Fd folder = open_folder(checkpoint_);
   checkpoint_history_.look(folder.get(), staging::list_facts(folder.get(), staging::walk_tree(folder.get(), {}, {})));
+}
+
+// It waits until look_for_logs() has had the looks that it needs to recognise a log.
+void Agent::report_restless_file(std::chrono::steady_clock::duration unrest) {
+  const auto file = unrest > 4 * look_for_logs_every ? checkpoint_history_.restless_file() : "";
+  const std::lock_guard lock(mutex_);
+  report_.restless_file = file;
 }
 
 // Sends the checkpoint folder whenever it has changed and then stayed equal for two scans, apart from log files.
 void Agent::keep_checkpoints() {
   if (checkpoint_.empty()) return;
   auto seen = first_stamp_, sent = first_stamp_;
+  auto rested_at = std::chrono::steady_clock::now();
   for (auto pause = look_at_checkpoint_every; !has_ended_within(pause);) {
     const auto begun = std::chrono::steady_clock::now();
     const bool is_idle = own_since() == INT64_MAX;
@@ -126,6 +135,9 @@ void Agent::keep_checkpoints() {
     if (round > 0 && !is_new) confirm_checkpoint(round);
     // After a failed transfer it is unknown which checkpoint the daemon has, so clear `sent` to send it again.
     if (channel) sent = send_checkpoint(*channel, stamp) ? stamp : CheckpointStamp();
+    // A folder that changes during each transfer is as restless as one that changes between all scans.
+    if (stamp.without_logs == sent.without_logs) rested_at = begun;
+    report_restless_file(begun - rested_at);
     const auto took = std::chrono::ceil<std::chrono::milliseconds>(std::chrono::steady_clock::now() - begun);
     pause = std::max(look_at_checkpoint_every, took);
   }

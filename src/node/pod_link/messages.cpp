@@ -44,6 +44,7 @@ std::string Report::to_text(std::int64_t clock_us) const {
   out.add("idle", is_idle);
   if (workspace_round) out.add("workspace_round", *workspace_round);
   out.add("workspace_unsent", is_workspace_unsent);
+  out.add("restless_file", restless_file);
   return out.text();
 }
 
@@ -62,7 +63,8 @@ Report Report::from(const FieldText& in) {
           .is_idle = in.number("idle") != 0,
           .workspace_round =
               in.find("workspace_round").empty() ? std::nullopt : std::optional(in.number("workspace_round")),
-          .is_workspace_unsent = in.number("workspace_unsent") != 0};
+          .is_workspace_unsent = in.number("workspace_unsent") != 0,
+          .restless_file = short_text(in.find("restless_file"))};
 }
 
 std::string Orders::to_text() const {

@@ -55,6 +55,7 @@ struct Report {
   // The latest Orders::workspace_round that the agent has answered. nullopt: an agent of 0.4.0, which answers none.
   std::optional<std::int64_t> workspace_round = 0;
   bool is_workspace_unsent = false;
+  std::string restless_file = {};  // in the checkpoint folder: it has kept the folder from resting for over a minute
 
   std::string to_text(std::int64_t clock_us) const;
   static Report from(const FieldText& in);

@@ -99,6 +99,7 @@ class RunFolders {
   virtual Result<RunSteps> steps_of(const RunKey&) { return RunSteps{}; }
   virtual RunUse use_of(const RunKey&) const { return {}; }
   virtual WallTime killed_at(const RunKey&) const { return {}; }
+  virtual std::string restless_file_of(const RunKey&) const { return {}; }
   virtual Status signal(const RunKey&, const RunSignal&) { return refusal(ReasonCode::nothing_runs_here); }
 };
 
@@ -179,6 +180,7 @@ class BackendFolders final : public RunFolders {
   Result<RunSteps> steps_of(const RunKey& run) override { return backend_.steps_of(run); }
   RunUse use_of(const RunKey& run) const override { return backend_.use_of(run); }
   WallTime killed_at(const RunKey& run) const override { return backend_.killed_at(run); }
+  std::string restless_file_of(const RunKey& run) const override { return backend_.restless_file_of(run); }
   Status signal(const RunKey& run, const RunSignal& signal) override { return backend_.signal(run, signal); }
 
  private:

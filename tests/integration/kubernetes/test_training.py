@@ -112,6 +112,24 @@ class WithoutClaim(WithKubernetes):
         self.assertEqual(self.me.shell("cat ~/out/b; ls").split(), ["data", "rate", f"slurm-{job}.out"])
 
 
+class WatchedCheckpoints(WithKubernetes):
+    @classmethod
+    def configure(cls):
+        cls.kube.set("limits", "checkpoint_every_s = 1")
+
+    def test_a_growing_text_file_is_a_log_and_any_other_restless_file_is_named_also_in_a_second_pod(self):
+        (self.me.folder / "rank").write_text('echo w >state/weights$SLURM_PROCID; [ $SLURM_PROCID = 1 ] || exec sleep 600\n'
+                                             'while sleep .2; do date >state/status; done')
+        with_log, stuck, stuck_rank = (self.submit(body, f"--checkpoint state {options}") for body, options in (
+            ("echo w >state/weights; while sleep .2; do date >>state/loss; done", ""),
+            ("echo w >state/weights; while sleep .2; do date >state/status; done", ""),
+            ("srun sh rank", "--nodes 2 --input rank")))
+        for job in (stuck, stuck_rank):
+            sites.wait_until(lambda: "'state/status' changes all the time" in self.story(job), "the file is named", deadline_s=240)
+        sites.wait_until(lambda: (self.home.job(with_log)["checkpoint"] or {}).get("copy"), "the state beside the log is copied")
+        self.assertNotIn("changes all the time", self.story(with_log))
+
+
 class FullClaim(WithClaim):
     VOLUME = "small"
 

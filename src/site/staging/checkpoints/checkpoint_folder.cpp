@@ -43,19 +43,20 @@ class CheckpointFolder::Sink final : public ChunkSink {
 CheckpointFolder::CheckpointFolder(std::string name, std::size_t files_max, ChunkStore& chunks, MakeRoom make_room)
     : name_(std::move(name)), files_max_(files_max), chunks_(chunks), make_room_(std::move(make_room)) {}
 
-std::optional<WholeState> CheckpointFolder::look(const std::string& run_folder) {
+std::optional<WholeState> CheckpointFolder::look(const std::string& run_folder,
+                                                 const std::string& restless_in_original) {
   const std::lock_guard lock(mutex_);
   if (stopped_) return std::nullopt;
   auto found = find(run_folder);
   if (!found.ok()) return std::nullopt;
+  restless_in_original_ = restless_in_original;
   history_.look(found->folder.get(), found->listing);
   const bool is_quiet = only_logs_grew(seen_, found->listing);
-  if (!is_quiet) note_restless_file(found->listing);
   refused_looks_ = refusal_.empty() ? 0 : refused_looks_ + 1;
   // A growing log file alone makes no new checkpoint. Once it stops growing, pack it: the job may resume from it.
   const bool is_new = found->listing == seen_ ? found->listing != tried_ : !only_logs_grew(tried_, found->listing);
   seen_ = found->listing;
-  restless_looks_ = is_quiet ? 0 : restless_looks_ + 1;
+  restless_looks_ = is_quiet && restless_in_original.empty() ? 0 : restless_looks_ + 1;
   if (!is_quiet || found->listing.empty() || !is_new) return std::nullopt;
   tried_ = found->listing;
   Sink sink(chunks_, &stopped_);
@@ -64,19 +65,10 @@ std::optional<WholeState> CheckpointFolder::look(const std::string& run_folder) 
   return state.ok() ? std::optional(std::move(state).value()) : std::nullopt;
 }
 
-void CheckpointFolder::note_restless_file(const Listing& listing) {
-  const auto has_changed = [&](const Listing::value_type& is) {
-    const auto was = seen_.find(is.first);
-    return is.second.is_file && (was == seen_.end() || !is_at_rest(*was, is));
-  };
-  if (const auto known = listing.find(restless_file_); known != listing.end() && has_changed(*known)) return;
-  if (const auto other = std::ranges::find_if(listing, has_changed); other != listing.end())
-    restless_file_ = other->first;
-}
-
 Reason CheckpointFolder::obstacle() {
   const std::lock_guard lock(mutex_);
-  if (!comes_to_rest()) return {ReasonCode::checkpoint_restless, {{"path", in_quotes(name_ + "/" + restless_file_)}}};
+  const auto& restless = restless_in_original_.empty() ? history_.restless_file() : restless_in_original_;
+  if (!comes_to_rest()) return {ReasonCode::checkpoint_restless, {{"path", in_quotes(name_ + "/" + restless)}}};
   return refused_looks_ < looks_until_told ? Reason() : refusal_;
 }
 

@@ -39,7 +39,8 @@ class CheckpointFolder {
   CheckpointFolder(std::string name, std::size_t files_max, ChunkStore& chunks, MakeRoom make_room);
 
   // Returns a new whole state, if one is finished. The checkpoint folder is `name` below `run_folder`.
-  std::optional<WholeState> look(const std::string& run_folder);
+  // If the folder is a copy, `restless_in_original` may name a file whose changes keep it from being renewed.
+  std::optional<WholeState> look(const std::string& run_folder, const std::string& restless_in_original = {});
   // Packs the folder after the run has ended, or says why it is not whole. Returns soon once `cancelled` is set.
   Result<WholeState> pack(const std::string& run_folder, const std::atomic<bool>* cancelled = nullptr);
   // Ends a look() that is under way, and all later ones.
@@ -70,7 +71,6 @@ class CheckpointFolder {
   Result<Found> find(const std::string& run_folder) const;
   bool only_logs_grew(const Listing& before, const Listing& after) const;
   bool is_at_rest(const Listing::value_type& was, const Listing::value_type& is) const;
-  void note_restless_file(const Listing& listing);
   std::string within(const std::string& path) const { return path.substr(std::min(path.size(), name_.size() + 1)); }
   Result<WholeState> pack_found_files(const std::string& run_folder, Found found, ChunkSink& sink);
   Error why_not_whole(const Refused& first) const;
@@ -86,8 +86,8 @@ class CheckpointFolder {
   std::mutex mutex_;  // guards the members below
   Listing seen_;      // the listing at the last look()
   FileHistory history_;
-  std::string restless_file_;  // the file that has changed at the most looks in a row
-  Reason refusal_;             // why the last attempt to pack failed
+  std::string restless_in_original_;  // as the last look() was told
+  Reason refusal_;                    // why the last attempt to pack failed
   int refused_looks_ = 0;
   Listing tried_;                             // the listing at the last attempt to pack
   std::map<std::string, PackedFile> packed_;  // files that were read, by their paths in this folder

@@ -65,7 +65,8 @@ void CheckpointWatcher::look(const RunKey& run, const std::shared_ptr<Checkpoint
 
 Result<CheckpointState> CheckpointWatcher::keep_new_state(const RunKey& run, CheckpointWatch& watch) const {
   const auto folder = context_.seams.folders.folder_of(run);
-  auto whole = folder.ok() && !folder->empty() ? watch.folder.look(*folder) : std::nullopt;
+  const auto restless = context_.seams.folders.restless_file_of(run);
+  auto whole = folder.ok() && !folder->empty() ? watch.folder.look(*folder, restless) : std::nullopt;
   const std::lock_guard lock(watch.mutex);
   if (!whole) return report_obstacle(watch, watch.folder.obstacle());
   // Distrust a checkpoint found after the run ended or was killed: a half-written file then looks finished too.

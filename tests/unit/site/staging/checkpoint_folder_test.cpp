@@ -101,6 +101,28 @@ TEST_F(CheckpointFolderTest, ASaveInProgressIsNoLogAndIsNamed) {
   }
 }
 
+TEST_F(CheckpointFolderTest, TheFileThatChangesAtEveryLookIsNamedAndNotALogOrAFreshSave) {
+  auto folder = folder_of();
+  for (int look = 1; look <= 12; ++look) {
+    std::ofstream(run.path("ckpt/a.log"), std::ios::app) << "a line\n";
+    run.write("ckpt/epoch-" + std::to_string(look), "w");
+    run.write("ckpt/status", std::string(static_cast<std::size_t>(look % 2) + 1, 's'));
+    EXPECT_FALSE(folder.look(run.path()));
+  }
+  EXPECT_TRUE(to_text(folder.obstacle()).starts_with("'ckpt/status' changes all the time"));
+}
+
+TEST_F(CheckpointFolderTest, AQuietCopyNamesTheFileThatKeepsItsOriginalRestlessForTenLooks) {
+  auto folder = folder_of();
+  for (int look = 0; look < 10; ++look) {
+    EXPECT_TRUE(folder.obstacle().empty()) << "a long save is no obstacle";
+    EXPECT_FALSE(folder.look(run.path(), "status"));
+  }
+  EXPECT_TRUE(to_text(folder.obstacle()).starts_with("'ckpt/status' changes all the time"));
+  EXPECT_FALSE(folder.look(run.path()));
+  EXPECT_TRUE(folder.obstacle().empty());
+}
+
 TEST_F(CheckpointFolderTest, AFileThatIsSavedAnewOrAloneIsNoLog) {
   auto folder = folder_of();
   EXPECT_FALSE(is_packed_while_growing(folder, run, "state", "0.25\n"));
