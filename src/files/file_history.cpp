@@ -60,20 +60,22 @@ std::string without_digits(std::string path) {
 void FileHistory::look(int folder, const FolderListing& listing) {
   std::erase_if(files_, [&](const auto& file) { return !listing.contains(file.first); });
   std::vector<File*> growing;
+  std::vector<std::string> changed;
   bool has_saved = false;
   for (const auto& [path, facts] : listing) {
     if (!facts.is_file) continue;
     const auto [known, is_new] = files_.try_emplace(path, File{facts});
     auto& file = known->second;
-    if (!is_new) file.changes = file.facts == facts ? 0 : file.changes + 1;
-    if (file.changes == 0) continue;
+    if (!is_new && file.facts == facts) continue;
+    const bool has_grown = !is_new && file.facts.inode == facts.inode && file.facts.size <= facts.size;
+    if (!has_grown || !is_log(path)) changed.push_back(path);
     if (!is_new) note_change(folder, path, facts, file);
     if (file.gains_lines()) growing.push_back(&file);
     has_saved = has_saved || is_new || file.was_rewritten;
   }
   for (auto* file : growing) file->outlasted_save = file->outlasted_save || has_saved;
   find_logs();
-  find_restless_file();
+  find_restless_file(changed);
 }
 
 void FileHistory::note_change(int folder, const std::string& path, const FileFacts& facts, File& file) {
@@ -103,14 +105,14 @@ void FileHistory::find_logs() {
 }
 
 // If files have only been removed, the last name stays.
-void FileHistory::find_restless_file() {
-  std::pair<bool, unsigned> worst{false, 0};
-  for (const auto& [path, file] : files_) {
-    if (file.changes == 0) continue;
-    if (const std::pair rank{!is_log(path), file.changes}; rank > worst) {
-      worst = rank;
-      restless_file_ = path;
-    }
+void FileHistory::find_restless_file(const std::vector<std::string>& changed) {
+  auto before = std::exchange(changes_in_a_row_, {});
+  unsigned most = 0;
+  for (const auto& path : changed) {
+    const auto series = without_digits(path);
+    const auto changes = changes_in_a_row_[series] = before[series] + 1;
+    if (changes > most) restless_file_ = path;
+    most = std::max(most, changes);
   }
 }
 

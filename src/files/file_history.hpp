@@ -8,6 +8,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "src/files/pack.hpp"
 #include "src/files/tree_walk.hpp"
@@ -35,15 +36,14 @@ class FileHistory {
   // By its name (log_names.hpp), or by what the looks have shown.
   bool is_log(const std::string& path) const;
   bool was_rewritten(const std::string& path) const;
-  // The file that has changed at the most looks in a row. It is a log only if no other file has changed.
+  // The file that has changed at the most looks in a row, other than a log that grows. Numbered files count as one.
   const std::string& restless_file() const { return restless_file_; }
 
  private:
   struct File {
     FileFacts facts;
-    std::string end{};     // its last bytes at the previous change, if it is text
-    unsigned gains = 0;    // how often it was seen to gain lines
-    unsigned changes = 1;  // at how many looks in a row it was new or had changed
+    std::string end{};   // its last bytes at the previous change, if it is text
+    unsigned gains = 0;  // how often it was seen to gain lines
     bool was_rewritten = false;
     bool outlasted_save = false;  // it went on gaining lines after other files were saved
 
@@ -52,10 +52,11 @@ class FileHistory {
 
   static void note_change(int folder, const std::string& path, const FileFacts& facts, File& file);
   void find_logs();
-  void find_restless_file();
+  void find_restless_file(const std::vector<std::string>& changed);
 
   std::map<std::string, File> files_;
   std::set<std::string> logs_;
+  std::map<std::string, unsigned> changes_in_a_row_;  // by a path without its digits
   std::string restless_file_;
 };
 

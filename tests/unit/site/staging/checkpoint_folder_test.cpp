@@ -105,11 +105,21 @@ TEST_F(CheckpointFolderTest, TheFileThatChangesAtEveryLookIsNamedAndNotALogOrAFr
   auto folder = folder_of();
   for (int look = 1; look <= 12; ++look) {
     std::ofstream(run.path("ckpt/a.log"), std::ios::app) << "a line\n";
-    run.write("ckpt/epoch-" + std::to_string(look), "w");
-    run.write("ckpt/status", std::string(static_cast<std::size_t>(look % 2) + 1, 's'));
+    if (look % 3 == 0) run.write("ckpt/epoch-" + std::to_string(look), "w");
+    run.write("ckpt/status.csv", std::string(static_cast<std::size_t>(20 - look), 's'));
     EXPECT_FALSE(folder.look(run.path()));
   }
-  EXPECT_TRUE(to_text(folder.obstacle()).starts_with("'ckpt/status' changes all the time"));
+  EXPECT_TRUE(to_text(folder.obstacle()).starts_with("'ckpt/status.csv' changes all the time"));
+}
+
+TEST_F(CheckpointFolderTest, AFileWithANewNumberAtEveryLookIsNamedAndNotARareSave) {
+  auto folder = folder_of();
+  for (int look = 1; look <= 12; ++look) {
+    if (look % 3 == 0) run.write("ckpt/epoch-" + std::to_string(look), "w");
+    run.write("ckpt/pulse-" + std::to_string(look), "p");
+    EXPECT_FALSE(folder.look(run.path()));
+  }
+  EXPECT_TRUE(to_text(folder.obstacle()).starts_with("'ckpt/pulse-12' changes all the time"));
 }
 
 TEST_F(CheckpointFolderTest, AQuietCopyNamesTheFileThatKeepsItsOriginalRestlessForTenLooks) {
