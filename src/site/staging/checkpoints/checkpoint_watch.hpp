@@ -43,6 +43,7 @@ struct CheckpointWatch {
   Manifest resumed{};     // the state from which the run started
   Reason obstacle{};      // why no copy succeeds, as last reported
   unsigned rejected = 0;  // the states in a row that were at rest, but not whole
+  Manifest last_rejected{};
   bool run_is_over = false;
   WallTime failed_at{};  // when the run ended with an error of its own
 };

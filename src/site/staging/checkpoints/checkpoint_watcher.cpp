@@ -72,8 +72,11 @@ Result<CheckpointState> CheckpointWatcher::keep_new_state(const RunKey& run, Che
   // Distrust a checkpoint found after the run ended or was killed: a half-written file then looks finished too.
   if (watch.run_is_over || context_.seams.folders.killed_at(run).known())
     return not_found(ReasonCode::checkpoint_after_run);
-  if (const auto left_out = leave_out_unfinished(run, watch, *whole, watch.resumed); !left_out)
+  if (const auto left_out = leave_out_unfinished(run, watch, *whole, watch.resumed); !left_out) {
+    watch.last_rejected = std::move(whole->files);
     return report_obstacle(watch, ++watch.rejected < 3 ? Reason() : reason_of(left_out.error()));
+  }
+  watch.last_rejected = {};
   watch.obstacle = {};
   watch.rejected = 0;
   return hold_state(run, watch, *whole);
@@ -129,7 +132,7 @@ Result<Reason> CheckpointWatcher::leave_out_unfinished(const RunKey& run, Checkp
   if (const auto* list = list_in(inputs); !whole.ok() && list != nullptr) whole = read_list(*list, context_.chunks);
   const SaveEvidence evidence{.whole = whole.ok() ? *whole : inputs,
                               .killed = killed.at.known() ? std::optional(killed) : std::nullopt,
-                              .has_ended = watch.run_is_over,
+                              .rejected = watch.last_rejected,
                               .is_log = std::bind_front(&CheckpointFolder::is_log, &watch.folder),
                               .was_rewritten = std::bind_front(&CheckpointFolder::was_rewritten, &watch.folder)};
   auto left_out = keep_whole_part(state.files, evidence, context_.chunks);

@@ -28,7 +28,7 @@ std::optional<ChosenState> state_of_last_run(const LeftByJob& left, const EndOfR
   auto outputs = left.of_last_run;
   unshare(outputs);
   auto state = state_among(outputs, end.checkpoint, chunks);
-  SaveEvidence evidence{.whole = left.copy, .has_ended = true};
+  SaveEvidence evidence{.whole = left.copy};
   if (was_killed(*end.outcome)) {
     const auto& copied = left.payload.checkpoint.source;
     const bool is_recent = copied.written.unix_ms >= end.outcome->started.unix_ms && !left.copy.empty();

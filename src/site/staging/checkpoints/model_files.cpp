@@ -11,7 +11,7 @@ namespace hansa::staging {
 namespace {
 
 bool is_model_file(const ManifestEntry& entry) {
-  constexpr std::array endings{".bin", ".ckpt", ".keras", ".pt", ".pth", ".safetensors", ".weights.h5"};
+  constexpr std::array endings{".bin", ".ckpt", ".keras", ".pt", ".pth", ".pth.tar", ".safetensors", ".weights.h5"};
   return entry.kind == EntryKind::file &&
          std::ranges::any_of(endings, [&](const char* ending) { return entry.path.ends_with(ending); });
 }
@@ -32,13 +32,32 @@ std::string series_of(const std::string& path) {
   return path.substr(0, name_at) + without_digits(path.substr(name_at));
 }
 
+std::string folder_and_number_of(std::string path) {
+  const auto name = path.begin() + static_cast<std::ptrdiff_t>(path.rfind('/') + 1);
+  path.erase(std::remove_if(name, path.end(), [](char c) { return c < '0' || c > '9'; }), path.end());
+  return path;
+}
+
+bool was_saved_again_alike(const ManifestEntry& entry, const Manifest& rejected) {
+  const auto before = std::ranges::find(rejected.entries, entry.path, &ManifestEntry::path);
+  return before != rejected.entries.end() && before->chunks != entry.chunks &&
+         std::max(before->size_bytes, entry.size_bytes) - std::min(before->size_bytes, entry.size_bytes) <=
+             entry.size_bytes / 100;
+}
+
 }  // namespace
 
-const ManifestEntry* find_shrunken_model(const Manifest& left, const Manifest& whole) {
+bool are_of_one_save(const ManifestEntry& one, const ManifestEntry& other) {
+  return is_model_file(one) && is_model_file(other) &&
+         folder_and_number_of(one.path) == folder_and_number_of(other.path);
+}
+
+const ManifestEntry* find_shrunken_model(const Manifest& left, const Manifest& whole, const Manifest& rejected) {
   std::map<std::string_view, std::uint64_t> bytes_before;
   for (const auto& entry : whole.entries) bytes_before[entry.path] = entry.size_bytes;
   const auto found = std::ranges::find_if(left.entries, [&](const ManifestEntry& entry) {
-    return is_model_file(entry) && is_much_smaller(entry.size_bytes, bytes_before[entry.path]);
+    return is_model_file(entry) && is_much_smaller(entry.size_bytes, bytes_before[entry.path]) &&
+           !was_saved_again_alike(entry, rejected);
   });
   return found == left.entries.end() ? nullptr : &*found;
 }

@@ -1,6 +1,7 @@
 #include "src/site/staging/checkpoints/torn_state.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <map>
 
 #include "messages/transfers.hpp"
@@ -53,15 +54,17 @@ Result<Reason> keep_whole_part(Manifest& left, const SaveEvidence& evidence, Chu
     if (!has_predecessor) return refusal(remark);
     std::erase_if(left.entries, [&](const ManifestEntry& entry) { return is_below(folder, entry.path); });
   }
-  if (!evidence.killed && !evidence.has_ended) return remark;
-  const auto in_doubt = files_in_doubt(left, saves, evidence, chunks);
+  auto in_doubt = files_in_doubt(left, saves, evidence, chunks);
+  if (const auto* found = find_short_numbered_model(in_doubt, evidence.whole)) {
+    const auto cut = *found;
+    remark = {ReasonCode::checkpoint_unfinished, {{"path", in_quotes(cut.path)}}};
+    for (auto* files : {&left, &in_doubt}) std::erase_if(files->entries, std::bind_front(are_of_one_save, cut));
+  }
+  if (const auto* shrunken = find_shrunken_model(in_doubt, evidence.whole, evidence.rejected))
+    return refusal({ReasonCode::checkpoint_unfinished, {{"path", in_quotes(shrunken->path)}}});
   const auto* torn = evidence.killed ? find_torn_file(in_doubt, evidence.whole, *evidence.killed) : nullptr;
-  if (torn == nullptr && evidence.has_ended) torn = find_shrunken_model(in_doubt, evidence.whole);
   if (torn != nullptr) return refusal({ReasonCode::checkpoint_torn, {{"path", in_quotes(torn->path)}}});
-  const auto* cut = find_short_numbered_model(in_doubt, evidence.whole);
-  if (cut == nullptr) return remark;
-  std::erase_if(left.entries, [&](const ManifestEntry& entry) { return entry.path == cut->path; });
-  return Reason(ReasonCode::checkpoint_unfinished, {{"path", in_quotes(cut->path)}});
+  return remark;
 }
 
 const ManifestEntry* find_torn_file(const Manifest& left, const Manifest& whole, const KilledRun& killed) {

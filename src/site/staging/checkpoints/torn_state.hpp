@@ -3,7 +3,7 @@
 // Numbered saves show whether they are complete (numbered_saves.hpp). Nothing marks any other file as complete, so one
 // that was written just before a kill counts as torn. But a job that saves all the time would lose its whole run by
 // that rule, so its files count as torn only if they have also shrunk. A model file is judged by its size alone,
-// however the run has ended (model_files.hpp).
+// also while the run goes on (model_files.hpp).
 #pragma once
 
 #include <optional>
@@ -29,7 +29,7 @@ inline KilledRun after_error(WallTime at) {
 struct SaveEvidence {
   Manifest whole;  // the last whole state
   std::optional<KilledRun> killed{};
-  bool has_ended = false;
+  Manifest rejected{};  // the latest state since `whole` that was at rest, but not whole
   PathFilter is_log = [](const std::string&) { return false; };
   PathFilter was_rewritten = [](const std::string&) { return false; };
 };

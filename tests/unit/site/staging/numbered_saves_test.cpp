@@ -131,7 +131,7 @@ TEST_F(SavesOfKilledRun, ANumberedModelFileThatWasCutOffGoesEvenWithoutACopy) {
 }
 
 TEST_F(SavesOfKilledRun, TheLastPartOfATrajectoryOrOfAModelMayBeShort) {
-  evidence = {.has_ended = true};
+  evidence = {};
   for (const auto* name : {"traj.part0001.xtc", "model-1-of-2.safetensors"}) write(name, 50'000, 90);
   write("traj.part0002.xtc", 9'000, 99);
   write("model-2-of-2.safetensors", 9'000, 100);
@@ -140,13 +140,39 @@ TEST_F(SavesOfKilledRun, TheLastPartOfATrajectoryOrOfAModelMayBeShort) {
 
 TEST_F(SavesOfKilledRun, ACrashInTheMiddleOfASaveDoesNotReplaceTheCopy) {
   for (const auto* name : {"last.ckpt", "queue.json"}) write(name, 50'000, 10);
-  evidence = {.whole = left, .has_ended = true};
+  evidence = {.whole = left};
   write("queue.json", 100, 100);
   write("last.ckpt", 50'000, 100);
   EXPECT_EQ(kept(), names_in(left));
   write("last.ckpt", 10'000, 100);
-  EXPECT_THAT(kept(), HasSubstr("last.ckpt"));
-  EXPECT_THAT(kept(), HasSubstr("may still have been writing"));
+  EXPECT_THAT(kept(), HasSubstr("'out/last.ckpt' is unfinished"));
+}
+
+TEST_F(SavesOfKilledRun, AModelThatHasBecomeSmallerCountsOnceItIsSavedAgainAtThatSize) {
+  write("model.pt", 50'000, 10);
+  evidence = {.whole = left};
+  write("model.pt", 20'000, 50);
+  evidence.rejected = left;
+  EXPECT_THAT(kept(), HasSubstr("is unfinished"));
+  write("model.pt", 30'000, 60);
+  EXPECT_THAT(kept(), HasSubstr("is unfinished"));
+  write("model.pt", 20'000, 70);
+  EXPECT_EQ(kept(), names_in(left));
+}
+
+TEST_F(SavesOfKilledRun, ACutNumberedFileGoesWithItsOwnSaveAndNewerSavesThanTheCopyStay) {
+  const auto save_files = [this](const std::string& number, std::int64_t second) {
+    for (const std::string part : {"model_", "optim_"}) write(part + number + ".pth.tar", 50'000, second);
+  };
+  save_files("100", 10);
+  evidence = {.whole = left, .killed = after_error({100'000})};
+  save_files("200", 80);
+  const auto whole_saves = names_in(left);
+  save_files("300", 99);
+  write("optim_300.pth.tar", 20'000, 100);
+  EXPECT_EQ(kept(), whole_saves);
+  evidence.killed.reset();
+  EXPECT_EQ(kept(), whole_saves);
 }
 
 TEST_F(SavesOfKilledRun, AfterAnErrorAFreshFileIsTornOnlyIfItHasShrunk) {
