@@ -101,6 +101,11 @@ const Answers::Record* Answers::older_record(std::uint64_t version, const std::s
   return nullptr;
 }
 
+bool Answers::is_new_route(std::uint64_t version, const std::string& route) const {
+  return std::none_of(records_.begin(), records_.lower_bound(version),
+                      [&](const auto& older) { return older.second.contains(route); });
+}
+
 // Whether the version has only failed or refused a route that an older version still serves.
 bool Answers::fails_route(std::uint64_t version, const std::string& route, const Record& record) const {
   const auto* older = older_record(version, route);
@@ -113,18 +118,22 @@ bool Answers::is_worse_than_older(std::uint64_t version, Instant since) const {
   return own != records_.end() && std::ranges::any_of(own->second, [&](const auto& each) {
            const auto& [route, record] = each;
            if (fails_route(version, route, record))
-             return std::max(record.last_answer, older_record(version, route)->last_answer) >= since;
-           const auto knows_route = [&](const auto& older) { return older.second.contains(route); };
+             return !has_served(version) ||
+                    std::max(record.last_answer, older_record(version, route)->last_answer) >= since;
            return record.errors >= errors_until_avoided && record.last_answer >= since && !has_served(version) &&
-                  std::none_of(records_.begin(), own, knows_route);
+                  is_new_route(version, route);
          });
 }
 
 bool Answers::has_yet_to_serve(std::uint64_t version, Instant since) const {
   const auto own = records_.find(version);
   return own != records_.end() && !has_served(version) && std::ranges::any_of(own->second, [&](const auto& each) {
-           const auto* older = older_record(version, each.first);
-           return older != nullptr && older->errors == 0 && each.second.last_answer >= since;
+           const auto& [route, record] = each;
+           const auto* older = older_record(version, route);
+           const bool may_be_served_before =
+               older != nullptr ? older->errors == 0
+                                : record.refusals >= errors_until_avoided && is_new_route(version, route);
+           return may_be_served_before && record.last_answer >= since;
          });
 }
 

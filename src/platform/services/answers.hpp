@@ -32,9 +32,10 @@ class Answers {
 
   bool has_served(std::uint64_t version) const;
   // Whether the version has had only errors on a route that was asked for after `since`, and no older one fails there
-  // too.
+  // too. If it has served nothing and an older one serves that route, the time does not matter.
   bool is_worse_than_older(std::uint64_t version, Instant since) const;
   // Whether the version has served nothing, but since then has failed or refused a route that an older one serves.
+  // A route that it keeps refusing counts too, until an older version has answered it.
   bool has_yet_to_serve(std::uint64_t version, Instant since) const;
   bool had_request_after(Instant since) const { return last_request_ > since; }
 
@@ -60,6 +61,8 @@ class Answers {
 
   // The record of the newest version before this one that has served the route; or null.
   const Record* older_record(std::uint64_t version, const std::string& route) const;
+  // Whether no version before this one is known to have answered the route, well or badly.
+  bool is_new_route(std::uint64_t version, const std::string& route) const;
   bool fails_route(std::uint64_t version, const std::string& route, const Record& record) const;
 
   void note_for_replicas(Instant now, const JobId& replica, const RequestKind& kind, bool has_failed);

@@ -36,8 +36,8 @@ struct Replica {
 
 struct Version {
   RunIndex::ServiceArray array;
-  bool may_work = false;  // as in PlannedVersion
-  bool predates_daemon = false;
+  bool may_work = false;         // as in PlannedVersion
+  bool predates_daemon = false;  // it had running replicas when this daemon started
   std::optional<Instant> first_ready;
   bool is_worse = false;  // it fails requests that an older version does not fail
   bool is_told_as_worse = false;

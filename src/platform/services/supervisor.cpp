@@ -71,18 +71,22 @@ PlannedVersion planned(Instant now, const Version& version) {
   return planned;
 }
 
-// An update of a service that is in use gets half a minute in which to answer a request, before old replicas go. So
-// does one from before this daemon's start, whose answers are forgotten. Errors stop counting against an update two
-// minutes after the last such request, unless one of its replicas was found broken.
+// An update of a service that is in use gets half a minute in which to answer a request, before old replicas go. One
+// that ran beside an older version when this daemon started may have been found bad, so it must answer one however
+// long that takes. Errors stop counting against an update two minutes after the last such request, unless one of its
+// replicas was found broken.
 void judge_update(Instant now, Service& service) {
   const auto& answers = service.answers;
+  bool older_predates_daemon = false;
   for (auto& [number, version] : service.versions) {
     const bool is_update = number != service.versions.begin()->first;
-    const bool is_in_use = version.predates_daemon || answers.had_request_after(now - 1min);
+    const bool needs_proof = (version.predates_daemon && older_predates_daemon) ||
+                             (version.first_ready > now - 30s && answers.had_request_after(now - 1min));
+    older_predates_daemon = older_predates_daemon || version.predates_daemon;
     version.is_worse =
         is_update && answers.is_worse_than_older(number, version.failures > 0 ? Instant::min() : now - 2min);
-    version.is_unproven = is_update && ((version.first_ready > now - 30s && is_in_use && !answers.has_served(number)) ||
-                                        answers.has_yet_to_serve(number, now - 2min));
+    version.is_unproven =
+        is_update && ((needs_proof && !answers.has_served(number)) || answers.has_yet_to_serve(number, now - 2min));
     if (version.is_worse) version.first_ready = now - 30s;  // its trial begins anew
   }
   service.answers.forget_versions_before(service.versions.begin()->first);
@@ -231,6 +235,9 @@ void Supervisor::add_new_replicas(const JobView& array, Version& version) const 
 }
 
 void Supervisor::take_list(Now now, Service& service, Version& version, const std::vector<JobView>& jobs) {
+  if (!version.view &&
+      std::ranges::none_of(jobs, [](const JobView& job) { return job.started.known() && !job.outcome; }))
+    version.predates_daemon = false;
   std::set<JobId> listed;
   for (const auto& job : jobs) {
     if (job.id.task == JobId::no_task) {

@@ -47,7 +47,7 @@ class Answers(ServiceSites):
         self.home.stop()
         self.home.start()
         wait_until(lambda: self.replicas("worse") - good, "the new version is ready again")
-        time.sleep(2)  # in which the supervisor would retire the old one
+        time.sleep(33)  # an update on trial takes over after 30 s without a request
         wait_until(lambda: good <= self.replicas("worse"), "the old version outlasts a restart")
 
     def test_a_request_that_its_client_gives_up_after_a_long_silence_is_an_error(self):

@@ -74,7 +74,10 @@ TEST_F(AnswersOfTwo, AnUpdateIsWorseOnlyWhileItFailsWhatTheOldVersionDoesNot) {
   replicas = {first, updated};
   send(20, [&](const JobId& replica, const RequestKind&) { return replica == updated; });
   EXPECT_TRUE(answers.is_worse_than_older(2, begun));
-  EXPECT_FALSE(answers.is_worse_than_older(2, now + std::chrono::seconds(1))) << "those errors are old";
+  EXPECT_TRUE(answers.is_worse_than_older(2, now + std::chrono::hours(9))) << "a quiet night changes nothing";
+  answers.note(now, updated, {"shop", "GET models"}, false);
+  EXPECT_TRUE(answers.is_worse_than_older(2, begun));
+  EXPECT_FALSE(answers.is_worse_than_older(2, now + std::chrono::seconds(1))) << "it serves, and its errors are old";
   send(20, [](const JobId&, const RequestKind&) { return true; });
   EXPECT_FALSE(answers.is_worse_than_older(2, begun));
 }
@@ -96,6 +99,17 @@ TEST_F(AnswersOfTwo, AnUpdateThatRefusesWhatTheOldVersionServesIsWorseUntilItSer
   for (int i = 0; i < 2; ++i) answers.note_refusal(now, updated, kinds[0].route);
   EXPECT_TRUE(answers.is_worse_than_older(2, now));
   answers.note(now, updated, {"shop", "POST generate"}, false);
+  EXPECT_FALSE(answers.is_worse_than_older(2, now) || answers.has_yet_to_serve(2, now));
+}
+
+TEST_F(AnswersOfTwo, AnUpdateThatOnlyRefusesIsInDoubtUntilTheOldVersionRefusesToo) {
+  for (int i = 0; i < 3; ++i) {
+    EXPECT_FALSE(answers.has_yet_to_serve(2, now));
+    answers.note_refusal(now, updated, kinds[0].route);
+  }
+  EXPECT_TRUE(answers.has_yet_to_serve(2, now));
+  EXPECT_FALSE(answers.is_worse_than_older(2, now)) << "the client may be wrong";
+  answers.note_refusal(now, first, kinds[0].route);
   EXPECT_FALSE(answers.is_worse_than_older(2, now) || answers.has_yet_to_serve(2, now));
 }
 
