@@ -1,6 +1,6 @@
 """A small server for services. Its argument is its version; it is ready once the file of its second argument exists.
 
-The version "broken" answers /slow with errors, and "local" takes only the name localhost, as Ollama does.
+The version "broken" answers /slow with errors, and "moved" with 404. "local" takes only the name localhost, as Ollama does.
 """
 import json
 import os
@@ -50,7 +50,7 @@ class Handler(BaseHTTPRequestHandler):
             broken.set()
         if path == "/slow" and (broken.is_set() or sys.argv[1] == "broken" or "poison" in self.path):
             return self.whole("", 500)
-        if path == "/absent":
+        if path == "/absent" or (path, sys.argv[1]) == ("/slow", "moved"):
             return self.whole("", 404)
         if path == "/health":
             return self.whole("", 200 if all(map(os.path.exists, sys.argv[2:])) else 503)

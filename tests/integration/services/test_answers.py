@@ -50,6 +50,13 @@ class Answers(ServiceSites):
         time.sleep(33)  # an update on trial takes over after 30 s without a request
         wait_until(lambda: good <= self.replicas("worse"), "the old version outlasts a restart")
 
+    def test_the_old_version_of_a_quiet_service_comes_back_if_the_update_refuses_its_first_requests(self):
+        shop = self.serving(self.ana, "quiet")
+        good = self.replicas("quiet")
+        self.submit(self.ana, "quiet", arguments=("moved",))
+        wait_until(lambda: (ready := self.replicas("quiet")) and not ready & good, "the update has taken over")
+        wait_until(lambda: shop.ask("/slow").status == 200, "the old version answers again")
+
     def test_a_request_that_its_client_gives_up_after_a_long_silence_is_an_error(self):
         shop = self.serving(self.ana, "hangs")
         with closing(shop.begin("/hold")):
