@@ -32,12 +32,14 @@ class Supervisor final : public AdapterState {
   void follow_plan(Instant now, Service& service);
   void start_replica(Instant now, Version& version);
   void end_retired(Instant now, const Version& version, Replica& replica) const;
+  void cancel(const Version& version, const JobName& job) const;
+  JobName name_of(const Version& version) const { return {around_.site, version.array.id.number}; }
+
+  // supervisor_mails.cpp
   void tell_if_down(Instant now, Service& service) const;
   void tell_of_bad_update(Service& service) const;
   void tell_of_operators_stops();
   void follow_budgets(Instant now);
-  void cancel(const Version& version, const JobName& job) const;
-  JobName name_of(const Version& version) const { return {around_.site, version.array.id.number}; }
 
   const Surroundings& around_;
   ServiceMap services_;
