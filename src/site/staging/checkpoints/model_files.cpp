@@ -47,9 +47,17 @@ bool was_saved_again_alike(const ManifestEntry& entry, const Manifest& rejected)
 
 }  // namespace
 
-bool are_of_one_save(const ManifestEntry& one, const ManifestEntry& other) {
-  return is_model_file(one) && is_model_file(other) &&
-         folder_and_number_of(one.path) == folder_and_number_of(other.path);
+std::set<std::string> paths_of_save(const ManifestEntry& model, const Manifest& left) {
+  auto models = left.entries | std::views::filter(is_model_file);
+  std::map<std::string, unsigned> files_in_series;
+  for (const auto& each : models) ++files_in_series[series_of(each.path)];
+  std::set<std::string> paths;
+  for (const auto& each : models) {
+    if (folder_and_number_of(each.path) == folder_and_number_of(model.path) &&
+        files_in_series[series_of(each.path)] > 1)
+      paths.insert(each.path);
+  }
+  return paths;
 }
 
 const ManifestEntry* find_shrunken_model(const Manifest& left, const Manifest& whole, const Manifest& rejected) {

@@ -2,6 +2,9 @@
 // much smaller one is unfinished. That holds for no other file: a part of a trajectory may have any size.
 #pragma once
 
+#include <set>
+#include <string>
+
 #include "hansa/types/bundle.hpp"
 
 namespace hansa::staging {
@@ -14,7 +17,8 @@ const ManifestEntry* find_shrunken_model(const Manifest& left, const Manifest& w
 // not in the last `whole` state; or null.
 const ManifestEntry* find_short_numbered_model(const Manifest& left, const Manifest& whole);
 
-// Whether two model files are of one folder and have the same number, as model_300.pt and optim_300.pt do.
-bool are_of_one_save(const ManifestEntry& one, const ManifestEntry& other);
+// The paths of a numbered model file and of those that were saved with it, as optim_300.pt is with model_300.pt. A file
+// of no series, such as resnet50.pt, has its number by chance.
+std::set<std::string> paths_of_save(const ManifestEntry& model, const Manifest& left);
 
 }  // namespace hansa::staging

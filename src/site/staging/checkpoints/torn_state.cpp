@@ -1,7 +1,6 @@
 #include "src/site/staging/checkpoints/torn_state.hpp"
 
 #include <algorithm>
-#include <functional>
 #include <map>
 
 #include "messages/transfers.hpp"
@@ -55,10 +54,11 @@ Result<Reason> keep_whole_part(Manifest& left, const SaveEvidence& evidence, Chu
     std::erase_if(left.entries, [&](const ManifestEntry& entry) { return is_below(folder, entry.path); });
   }
   auto in_doubt = files_in_doubt(left, saves, evidence, chunks);
-  if (const auto* found = find_short_numbered_model(in_doubt, evidence.whole)) {
-    const auto cut = *found;
-    remark = {ReasonCode::checkpoint_unfinished, {{"path", in_quotes(cut.path)}}};
-    for (auto* files : {&left, &in_doubt}) std::erase_if(files->entries, std::bind_front(are_of_one_save, cut));
+  if (const auto* cut = find_short_numbered_model(in_doubt, evidence.whole)) {
+    remark = {ReasonCode::checkpoint_unfinished, {{"path", in_quotes(cut->path)}}};
+    const auto paths = paths_of_save(*cut, left);
+    for (auto* files : {&left, &in_doubt})
+      std::erase_if(files->entries, [&](const ManifestEntry& entry) { return paths.contains(entry.path); });
   }
   if (const auto* shrunken = find_shrunken_model(in_doubt, evidence.whole, evidence.rejected))
     return refusal({ReasonCode::checkpoint_unfinished, {{"path", in_quotes(shrunken->path)}}});

@@ -164,6 +164,7 @@ TEST_F(SavesOfKilledRun, ACutNumberedFileGoesWithItsOwnSaveAndNewerSavesThanTheC
   const auto save_files = [this](const std::string& number, std::int64_t second) {
     for (const std::string part : {"model_", "optim_"}) write(part + number + ".pth.tar", 50'000, second);
   };
+  write("pretrained300.pt", 50'000, 5);
   save_files("100", 10);
   evidence = {.whole = left, .killed = after_error({100'000})};
   save_files("200", 80);
