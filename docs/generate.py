@@ -17,6 +17,7 @@ DOCS = Path(__file__).resolve().parent
 API_PAGE = DOCS / "api" / "reference.md"
 BACKUP_PAGE = DOCS / "operators" / "backup.md"
 RIGHTS_PAGE = DOCS / "operators" / "rights.md"
+RIGHTS_TABLE = DOCS.parent / "tests" / "unit" / "gateway" / "rights_table.md"
 CONFIGURATION_PAGE = DOCS / "operators" / "configuration.md"
 
 
@@ -144,14 +145,33 @@ def api_page(api: Json) -> str:
         "## Objects", *(block for each in sorted(api["components"]["schemas"].items()) for block in object_blocks(*each))])
 
 
-def rights_page(api: Json) -> str:
-    """The page as it is, with a new table at its end."""
-    kinds = callers(api, ["anybody"])
-    lines = [f"| request | {' | '.join(kinds)} |", "|---" * (len(kinds) + 1) + "|"]
+def requests_by_callers(api: Json) -> dict[tuple[str, ...], list[str]]:
+    """The requests that each set of callers may make, the smallest set first."""
+    groups: dict[tuple[str, ...], list[str]] = {}
     for method, path, operation in operations(api):
         allowed = callers(api, operation["x-callers"])
-        lines.append(f"| `{method} {path}` | {' | '.join('yes' if kind in allowed else 'no' for kind in kinds)} |")
-    return RIGHTS_PAGE.read_text(encoding="utf-8").split("| request |")[0] + "\n".join(lines) + "\n"
+        kinds = tuple(kind for kind in callers(api, ["anybody"]) if kind in allowed)
+        groups.setdefault(kinds, []).append(f"{method} {path}")
+    return dict(sorted(groups.items(), key=lambda group: len(group[0])))
+
+
+def rights_page(api: Json) -> str:
+    """The page as it is, with new lists of requests at its end."""
+    notice = "<!-- The rest is generated from docs/api/openapi.json. Change that, then run ./dev docs. -->"
+    blocks = [RIGHTS_PAGE.read_text(encoding="utf-8").split(notice)[0] + notice]
+    for kinds, requests in requests_by_callers(api).items():
+        blocks += [f"**Allowed for: {', '.join(kinds)}**",
+                   "\n".join(f"- [`{name}`](../api/reference.md#{anchor(name)})" for name in requests)]
+    return "\n\n".join(blocks) + "\n"
+
+
+def rights_table(api: Json) -> str:
+    """The lists of the page with a row for each request, which rights_test.cpp tries on a gateway."""
+    kinds = callers(api, ["anybody"])
+    lines = [f"| request | {' | '.join(kinds)} |", "|---" * (len(kinds) + 1) + "|"]
+    for allowed, requests in requests_by_callers(api).items():
+        lines += [f"| `{name}` | {' | '.join('yes' if kind in allowed else 'no' for kind in kinds)} |" for name in requests]
+    return page("What rights_test.cpp expects", "docs/api/openapi.json", ["\n".join(lines)])
 
 
 def backup_page(api: Json) -> str:
@@ -220,6 +240,7 @@ def main() -> None:
     api = json.loads(OPENAPI.read_text(encoding="utf-8"))
     API_PAGE.write_text(api_page(api), encoding="utf-8")
     RIGHTS_PAGE.write_text(rights_page(api), encoding="utf-8")
+    RIGHTS_TABLE.write_text(rights_table(api), encoding="utf-8")
     BACKUP_PAGE.write_text(backup_page(api), encoding="utf-8")
     CONFIGURATION_PAGE.write_text(configuration_page(*sample_files(programs)), encoding="utf-8")
 
