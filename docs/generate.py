@@ -188,6 +188,15 @@ def backup_page(api: Json) -> str:
 
 INIT = "--site taihu --listen tcp://10.0.0.1:7700 --pool name=cpu,nodes=1,cpus=16,memory_gb=64"
 KEY = re.compile(r"(#?)(\w+) = (.*)")
+# hansad.toml spells these forms out at each key. The page states them once, and shortens them at the keys.
+FORMS = """These rules hold for values, unless a key says otherwise:
+
+- A *path* is absolute, or relative to the folder of `hansad.toml`.
+- A *size* is a number of bytes, or has a unit, as in `"512MiB"`.
+- A range such as 0 to 19 takes only whole numbers.
+- A key that is shown with `true` or `false` takes either."""
+SAID_ONCE = re.compile(", absolute or relative to this file's folder" '|, as a number of bytes or as in "512MiB"'
+                       "|^a whole number from ")
 
 
 def sample_files(programs: Path) -> tuple[str, str]:
@@ -200,8 +209,9 @@ def sample_files(programs: Path) -> tuple[str, str]:
 
 def setting(comment: str, is_default: bool, key: str, value: str) -> str:
     meaning, allowed = comment.rsplit(" Allowed: ", 1)
+    limits = "" if allowed == "true or false." else f" Allowed: {plain(SAID_ONCE.sub('', allowed))}"
     origin = "Default" if is_default else "In the example"
-    return f"**`{key}`**: {plain(meaning)}\n\n- Allowed: {plain(allowed)}\n- {origin}: `{value}`."
+    return f"**`{key}`**: {plain(meaning)}{limits} {origin}: `{value}`."
 
 
 def setting_blocks(text: str) -> Iterator[str]:
@@ -227,7 +237,7 @@ def configuration_page(configuration: str, policy: str) -> str:
         "mistakes. A change needs a restart, except for what [a reload](maintenance.md#reload-the-configuration) reads. "
         "`hansa init` sets `show_jobs` and `http_hosts`, which protect [the web page](access.md#the-web-page), "
         "more strictly than their defaults.",
-        f"The example is the site that this command creates:\n\n```\nhansa init taihu {INIT}\n```",
+        f"The example is the site that this command creates:\n\n```\nhansa init taihu {INIT}\n```", FORMS,
         "## The top of `hansad.toml`", *setting_blocks(keys[:last_key]),
         "## Pools, data sets and peers", f"```toml\n{keys[last_key:].strip()}\n```",
         "## `policy.toml`", "[Policy](policy.md) explains how rules apply.", f"```toml\n{policy.strip()}\n```"])

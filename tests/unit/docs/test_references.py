@@ -51,7 +51,14 @@ class ConfigurationReference(unittest.TestCase):
         sample = "# Runs jobs.\n[backend]\n# How nice\n# jobs are. Allowed: 0 to 19.\n#nice = 10\n"
         self.assertEqual(list(generate.setting_blocks(sample)),
                          ["## `[backend]`", "Runs jobs.",
-                          "**`nice`**: How nice jobs are.\n\n- Allowed: 0 to 19.\n- Default: `10`."])
+                          "**`nice`**: How nice jobs are. Allowed: 0 to 19. Default: `10`."])
+
+    def test_common_forms_are_left_to_the_introduction_and_bounds_stay(self):
+        for allowed, shown in (("true or false.", ""), ("a whole number from 1 to 9 (seconds).", " Allowed: 1 to 9 (seconds)."),
+                               ("a number from 3.0 to 9.0.", " Allowed: a number from 3.0 to 9.0."),
+                               ("a path, absolute or relative to this file's folder, or empty.", " Allowed: a path, or empty."),
+                               ('a size from 0 to 8TiB, as a number of bytes or as in "512MiB".', " Allowed: a size from 0 to 8TiB.")):
+            self.assertEqual(generate.setting(f"Does. Allowed: {allowed}", True, "k", "1"), f"**`k`**: Does.{shown} Default: `1`.")
 
 
 if __name__ == "__main__":
