@@ -175,13 +175,16 @@ def rights_table(api: Json) -> str:
 
 
 def backup_page(api: Json) -> str:
-    """The page as it is, with a new table of what a restore does."""
-    words = {"peers": "returns from peers", "backup": "is as of the backup", "disposable": "is gone"}
-    rows = "".join(f"| {state['en']} | {words[state['restore']]}"
-                   + (f", with `backup.{state['needs']}` |\n" if "needs" in state else " |\n")
-                   for state in api["x-states"].values())
-    head = "| state | after a restore |\n|---|---|\n"
-    return re.sub(re.escape(head) + r"(\|.*\n)*", head + rows, BACKUP_PAGE.read_text(encoding="utf-8"))
+    """The page as it is, with new lists of what a restore does."""
+    heads = {"peers": "These return from peers, so changes made after the backup survive:",
+             "backup": "These are as of the backup, so later changes are lost:",
+             "disposable": "These are gone, because no backup contains them:"}
+    text = BACKUP_PAGE.read_text(encoding="utf-8")
+    for restore, head in heads.items():
+        items = "".join(f"- {state['en']}" + (f", only with `backup.{state['needs']}`\n" if "needs" in state else "\n")
+                        for state in api["x-states"].values() if state["restore"] == restore)
+        text = re.sub(re.escape(head) + r"\n\n(- .*\n)*", f"{head}\n\n{items}", text)
+    return text
 
 
 # --- The configuration ------------------------------------------------------------------------------------------------
