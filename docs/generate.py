@@ -17,7 +17,6 @@ DOCS = Path(__file__).resolve().parent
 API_PAGE = DOCS / "api" / "reference.md"
 BACKUP_PAGE = DOCS / "operators" / "backup.md"
 RIGHTS_PAGE = DOCS / "operators" / "rights.md"
-RIGHTS_TABLE = DOCS.parent / "tests" / "unit" / "gateway" / "rights_table.md"
 CONFIGURATION_PAGE = DOCS / "operators" / "configuration.md"
 
 
@@ -165,15 +164,6 @@ def rights_page(api: Json) -> str:
     return "\n\n".join(blocks) + "\n"
 
 
-def rights_table(api: Json) -> str:
-    """The lists of the page with a row for each request, which rights_test.cpp tries on a gateway."""
-    kinds = callers(api, ["anybody"])
-    lines = [f"| request | {' | '.join(kinds)} |", "|---" * (len(kinds) + 1) + "|"]
-    for allowed, requests in requests_by_callers(api).items():
-        lines += [f"| `{name}` | {' | '.join('yes' if kind in allowed else 'no' for kind in kinds)} |" for name in requests]
-    return page("What rights_test.cpp expects", "docs/api/openapi.json", ["\n".join(lines)])
-
-
 def backup_page(api: Json) -> str:
     """The page as it is, with new lists of what a restore does."""
     heads = {"peers": "These return from peers, so changes made after the backup survive:",
@@ -253,7 +243,6 @@ def main() -> None:
     api = json.loads(OPENAPI.read_text(encoding="utf-8"))
     API_PAGE.write_text(api_page(api), encoding="utf-8")
     RIGHTS_PAGE.write_text(rights_page(api), encoding="utf-8")
-    RIGHTS_TABLE.write_text(rights_table(api), encoding="utf-8")
     BACKUP_PAGE.write_text(backup_page(api), encoding="utf-8")
     CONFIGURATION_PAGE.write_text(configuration_page(*sample_files(programs)), encoding="utf-8")
 

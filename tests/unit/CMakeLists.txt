@@ -19,7 +19,7 @@ add_library(fake_api STATIC EXCLUDE_FROM_ALL gateway/fake_api.cpp)
 hansa_compile(test fake_api)
 target_link_libraries(fake_api PUBLIC hansa_types Threads::Threads)
 unit_test(gateway_test SOURCES gateway/*_test LINKS failing_sync fake_api hansa_gateway)
-target_compile_definitions(gateway_test PRIVATE HANSA_RIGHTS_PAGE="${CMAKE_SOURCE_DIR}/tests/unit/gateway/rights_table.md")
+target_compile_definitions(gateway_test PRIVATE HANSA_RIGHTS_PAGE="${CMAKE_SOURCE_DIR}/docs/operators/rights.md")
 
 unit_test(command_test SOURCES clients/*/* LINKS fake_api hansa_command hansa_gateway OpenSSL::Crypto
   SCALE Command.AQueueOfManyPages*)

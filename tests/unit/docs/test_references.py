@@ -1,10 +1,9 @@
 """The generated pages say what their sources say. tests/integration/readme compares the configuration with the programs."""
 import json
-import re
 import sys
 import unittest
 
-from pages import ROOT, cells
+from pages import ROOT
 
 sys.path.insert(0, str(ROOT / "docs"))
 import generate  # noqa: E402
@@ -15,15 +14,9 @@ class Routes(unittest.TestCase):
     def setUp(self):
         self.api = json.loads(routes.OPENAPI.read_text(encoding="utf-8"))
 
-    def test_the_page_and_the_table_of_rights_are_current(self):
-        for make, file in ((generate.rights_page, generate.RIGHTS_PAGE), (generate.rights_table, generate.RIGHTS_TABLE)):
+    def test_the_pages_on_rights_and_on_backups_are_current(self):
+        for make, file in ((generate.rights_page, generate.RIGHTS_PAGE), (generate.backup_page, generate.BACKUP_PAGE)):
             self.assertTrue(make(self.api) == file.read_text(encoding="utf-8"), f"{file} is out of date: run ./dev docs")
-
-    def test_the_page_grants_the_rights_that_the_gateway_is_tested_for(self):
-        lists = re.findall(r"\*\*Allowed for: (.*)\*\*\n\n((?:- .*\n)+)", generate.RIGHTS_PAGE.read_text(encoding="utf-8"))
-        granted = [(request, kinds.split(", ")) for kinds, lines in lists for request in re.findall(r"`.*`", lines)]
-        head, _, *rows = filter(None, map(cells, generate.RIGHTS_TABLE.read_text(encoding="utf-8").splitlines()))
-        self.assertEqual(granted, [(row[0], [kind for kind, cell in zip(head, row) if cell == "yes"]) for row in rows])
 
     def test_a_mistake_in_a_new_operation_is_named(self):
         for change, words in (({"x-callers": []}, "who may call"), ({"x-callers": ["users"]}, "unknown caller"),

@@ -1,27 +1,32 @@
-// Every request of the OpenAPI file, made by every kind of caller, is served or refused as the manual's table says.
+// Every request of the OpenAPI file, made by every kind of caller, is served or refused as the manual says.
 #include "src/gateway/routing/rights.hpp"
 
 #include <fstream>
 #include <future>
 #include <regex>
-#include <sstream>
 
 #include "tests/unit/gateway/gateway_fixture.hpp"
 
 namespace hansa {
 namespace {
 
-// By request, "GET /v1/jobs/{job}": the columns.
+// By request, "GET /v1/jobs/{job}": whether each kind of caller is in the heading of its list.
 std::map<std::string, std::vector<bool>> documented_rights() {
-  std::map<std::string, std::vector<bool>> rows;
+  const std::vector<std::string> kinds{"operator", "user",        "token with account", "token without account",
+                                       "reader",   "job at home", "job elsewhere",      "anonymous",
+                                       "newcomer", "member",      "administrator"};
+  std::map<std::string, std::vector<bool>> rights;
+  std::vector<bool> allowed;
   std::ifstream page(HANSA_RIGHTS_PAGE);
   for (std::string line; std::getline(page, line);) {
-    std::istringstream cells(line);
-    for (std::string word; line.starts_with("| `") && cells >> word;) {
-      if (word == "yes" || word == "no") rows[line.substr(3, line.find('`', 3) - 3)].push_back(word == "yes");
+    if (line.starts_with("**Allowed for:")) {
+      allowed.clear();
+      for (const auto& kind : kinds) allowed.push_back(std::regex_search(line, std::regex("[:,] " + kind + "[,*]")));
+    } else if (!allowed.empty() && line.starts_with("- [`")) {
+      rights[line.substr(4, line.find('`', 4) - 4)] = allowed;
     }
   }
-  return rows;
+  return rights;
 }
 
 class Rights : public GatewayTest {
@@ -59,7 +64,7 @@ class Rights : public GatewayTest {
   }
 };
 
-TEST_F(Rights, EveryRequestOfTheOpenApiFileIsServedToThoseWhomTheTableNames) {
+TEST_F(Rights, EveryRequestOfTheOpenApiFileIsServedToThoseWhomTheManualNames) {
   const auto chief = token("chief", TokenRole::operator_), reader = token("screen", TokenRole::reader);
   const auto with_account = token("ana", TokenRole::user, "ana"), without_account = token("ana", TokenRole::user);
   const auto file = get("/v1/openapi.json").json();
