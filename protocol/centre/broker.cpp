@@ -125,7 +125,8 @@ void Broker::offer(Now now, const Repeated& repeated, const AskedSite& asked, Bi
                    .pool = bid.pool,
                    .units = asked.units_each,
                    .bought = asked.bid->terms,
-                   .sold = bid.terms};
+                   .sold = bid.terms,
+                   .gets_system = repeated.sites_with_system.contains(asked.site)};
     bid.bids.push_back(id);
   }
 }

@@ -14,6 +14,7 @@
 #include "protocol/centre/neighbours.hpp"
 #include "protocol/centre/pseudonyms.hpp"
 #include "protocol/controller/options.hpp"
+#include "protocol/controller/policy/site_policy.hpp"
 #include "protocol/controller/site_condition.hpp"
 #include "protocol/handoff/bidder.hpp"
 #include "protocol/market/call.hpp"
@@ -37,6 +38,7 @@ class Broker {
     std::uint64_t units = 0;
     Shared<Terms> bought;
     Shared<Terms> sold;
+    bool gets_system = false;  // the call to the host had the job's published system
   };
   // All of these must outlive the broker.
   struct Parts {
@@ -74,6 +76,7 @@ class Broker {
   struct Candidate {
     const CapacityView::Site* site = nullptr;
     std::vector<std::string> regions;
+    std::vector<std::string> regions_with_system;
     Outlook outlook;  // of its best pool
     std::size_t pools = 0;
     Duration round_trip{0};
@@ -85,6 +88,7 @@ class Broker {
     CallForBids original;
     Call call;
     std::map<SiteName, std::vector<std::string>> regions;  // in which each site may have the job run
+    std::set<SiteName> sites_with_system;
   };
 
   // broker_calls.cpp

@@ -22,6 +22,31 @@ bool compares_many(const CallForBids& call) {
   return !call.hold || call.request->wishes.ranks_by_figure() || call.request->may_send_volumes();
 }
 
+// Answers the questions of why_not_at() for one call: with the centre's links and policy, and the origin's consent.
+class ViewOfCall final : public MarketView {
+ public:
+  ViewOfCall(const Broker::Parts& parts, const CallForBids& call) : of_(parts), call_(call) {}
+
+  LinkFacts link(const SiteName& site) const override { return of_.neighbours.link(site); }
+  bool isolated() const override { return false; }
+  std::optional<Instant> home_start(const JobId& /*job*/, Instant /*now*/) override { return std::nullopt; }
+  std::optional<Reason> why_not_sent_behind(const JobRequest& request, const SiteName& centre,
+                                            const std::string& region) const override {
+    return of_.policy.why_not_sent_behind(request, centre, region);
+  }
+  bool may_have_system(const JobSystem& /*system*/, const SiteName& site) const override {
+    const auto& record = *of_.neighbours.record_of(site);
+    return has_centre_label(record.labels) || may_have_system_in(record.region);
+  }
+  bool may_have_system_in(const std::string& region) const override {
+    return std::ranges::contains(call_.regions_with_system, region);
+  }
+
+ private:
+  const Broker::Parts& of_;
+  const CallForBids& call_;
+};
+
 }  // namespace
 
 std::optional<Decline> Broker::why_not_repeated(Now now, const SiteName& from, const CallForBids& call) {
@@ -63,7 +88,8 @@ void Broker::step(Now now, const SiteName& from, const CallForBids& call, Effect
   // The answer must be back before the caller stops waiting.
   const auto patience = std::clamp<Duration>(call.answer_by * 9 / 10, Duration{0}, std::chrono::seconds(3));
   last_call_ = last_call_.next();
-  auto& repeated = calls_[last_call_] = {.caller = from, .original = call, .call = {}, .regions = {}};
+  auto& repeated =
+      calls_[last_call_] = {.caller = from, .original = call, .call = {}, .regions = {}, .sites_with_system = {}};
   repeated.call.id = last_call_;
   repeated.call.request = passed;
   repeated.call.jobs.resize(std::clamp(call.count, 1U, limits::bids_per_call_max));
@@ -90,6 +116,7 @@ std::vector<Broker::Candidate> Broker::find_candidates(Now now, const SiteName& 
   // The centre's rules judge the real user. The origin has already applied the job's own exclusions.
   auto judged = *call.request;
   judged.wishes.excluded = passed.wishes.excluded;
+  const ViewOfCall view(of_, call);
   std::vector<Candidate> candidates;
   for (const auto* site : of_.neighbours.partners(opposite(of_.neighbours.side_of(from)))) {
     const auto& record = site->record;
@@ -97,15 +124,17 @@ std::vector<Broker::Candidate> Broker::find_candidates(Now now, const SiteName& 
       return std::ranges::contains(call.regions, region_of(record, pool));
     };
     if (std::ranges::none_of(record.pools, is_allowed)) continue;
-    Candidate candidate{.site = site, .regions = {record.region}, .outlook = {}, .rank = {}};
+    Candidate candidate{.site = site, .regions = {record.region}, .regions_with_system = {}, .outlook = {}, .rank = {}};
     auto why = why_not_asked(now, *site, judged);
     if (!why && has_centre_label(record.labels)) {
-      auto open = regions_behind(of_.neighbours, judged, record);
+      auto open = regions_behind(view, judged, record);
       candidate.regions = std::move(open.regions);
+      candidate.regions_with_system = std::move(open.with_system);
       if (candidate.regions.empty()) why = std::move(open.why_none);
     } else if (!why) {
       why = of_.policy.why_not_sent(judged, record.site);
-      if (!why) why = why_not_at(of_.neighbours, judged, record);
+      if (!why) why = why_not_at(view, judged, record);
+      if (gets_system(view, judged, record)) candidate.regions_with_system = candidate.regions;
     }
     std::erase_if(candidate.regions, [&](const auto& region) { return !std::ranges::contains(call.regions, region); });
     if (!why) why = weigh(now, from, call, candidate);
@@ -167,15 +196,20 @@ void Broker::repeat(Now now, Repeated& repeated, const Candidate& candidate, Eff
   auto call = repeated.original;
   call.call = repeated.call.id;
   call.request = repeated.call.request;
-  if (call.request->system->exists() && !gets_system(of_.neighbours, *call.request, record))
+  if (!candidate.regions_with_system.empty()) {
+    repeated.sites_with_system.insert(record.site);
+  } else if (call.request->system->exists()) {
     call.request.edit().system = {};
+  }
   call.answer_by = repeated.call.deadline - now.instant - candidate.round_trip;
   call.each_pool = candidate.pools > 1;
   call.share = ShareClaim{.user = repeated.original.share->user, .budget = {}, .of_budget = {}};
   call.regions = candidate.regions;
+  call.regions_with_system = candidate.regions_with_system;
   call.centres.push_back(of_.neighbours.own_mark());
   if (!has_centre_label(record.labels)) {
     call.regions.clear();
+    call.regions_with_system.clear();
     call.centres.clear();
   }
   AskedSite asked;

@@ -58,6 +58,7 @@ void Centre::open_passage(Now now, const SiteName& from, const AwardTask& task, 
                   .pool = offer.pool,
                   .is_outward = outer_.knows(offer.host),
                   .awarded_at = now.wall,
+                  .gets_system = offer.gets_system,
                   .host_store = offer.host_store,
                   .owes_charge = offer.sold->exists()};
   if (passage.owes_charge) {
@@ -177,6 +178,11 @@ void Centre::complete(Now now, SiteList& list) const {
     }
     list.sites.push_back(std::move(view));
   }
+}
+
+void Centre::count_runs(SiteStatus& status) const {
+  for (const auto& run : transit_.open_runs())
+    ++(transit_.find(run)->state == PassageState::started ? status.runs_here : status.runs_queued_here);
 }
 
 void Centre::add_problems(Now now, std::vector<SiteProblem>& problems) const {

@@ -92,6 +92,8 @@ class Centre {
   const std::optional<SignedRecord>& greeting() const { return greeting_; }
   // Fills in the centre's own pools, and adds the outer peers.
   void complete(Now now, SiteList& list) const;
+  // Adds the open passages to the runs of the site.
+  void count_runs(SiteStatus& status) const;
   void add_problems(Now now, std::vector<SiteProblem>& problems) const;
 
  private:
@@ -106,7 +108,7 @@ class Centre {
   Parts of_;
   Pseudonyms pseudonyms_{of_.signatures};
   OuterLinks outer_;
-  Neighbours neighbours_{of_.signatures.identity(), of_.peers, of_.membership, of_.capacity, outer_, of_.policy};
+  Neighbours neighbours_{of_.signatures.identity(), of_.peers, of_.membership, of_.capacity, outer_};
   Summary for_members_;
   Summary for_outside_;
   Broker broker_;

@@ -54,6 +54,8 @@ void Centre::step(Now now, const SiteName& from, const AwardTask& task, Effects&
 void Centre::pass_award_on(const Passage& passage, const AwardTask& task, Effects& out) const {
   auto passed = task;
   passed.request = pseudonyms_.passed_on(*task.request, passage.origin_key, neighbours_.region_of(passage.origin));
+  // The origin serves its system to the centre, so a host that knew the volumes' hashes could fetch them.
+  if (!passage.gets_system) passed.request.edit().system = {};
   if (rule(Rule::award_carries_its_passage))
     passed.request.edit().route.edit().passage = of_.signatures.seal(encode(as_awarded(passage)));
   passed.payload = without_addresses(task.payload);

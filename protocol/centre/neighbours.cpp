@@ -8,13 +8,8 @@
 namespace hansa {
 
 Neighbours::Neighbours(const IdentityKey& own_key, const PeerDirectory& peers, const Membership& membership,
-                       CapacityView& members, OuterLinks& outer, const SitePolicy& policy)
-    : own_mark_(mark_of(own_key)),
-      peers_(peers),
-      membership_(membership),
-      members_(members),
-      outer_(outer),
-      policy_(policy) {}
+                       CapacityView& members, OuterLinks& outer)
+    : own_mark_(mark_of(own_key)), peers_(peers), membership_(membership), members_(members), outer_(outer) {}
 
 // The names of former sites stay hidden, since their runs may still be told of.
 bool Neighbours::follow_peers(Instant now) {

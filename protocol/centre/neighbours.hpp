@@ -6,8 +6,8 @@
 
 #include "protocol/centre/hidden_names.hpp"
 #include "protocol/centre/outer_links.hpp"
-#include "protocol/controller/policy/site_policy.hpp"
 #include "protocol/controller/trust/peer_directory.hpp"
+#include "protocol/membership/membership.hpp"
 
 namespace hansa {
 
@@ -18,12 +18,11 @@ constexpr CentreSide opposite(CentreSide side) {
   return side == CentreSide::inner ? CentreSide::outer : CentreSide::inner;
 }
 
-// As a MarketView it answers the questions of why_not_at(), with the centre's own links and policy.
-class Neighbours final : public MarketView {
+class Neighbours {
  public:
   // The arguments that are passed by reference must outlive this object.
   Neighbours(const IdentityKey& own_key, const PeerDirectory& peers, const Membership& membership,
-             CapacityView& members, OuterLinks& outer, const SitePolicy& policy);
+             CapacityView& members, OuterLinks& outer);
 
   // Returns true if a site has come or gone since the last call.
   bool follow_peers(Instant now);
@@ -39,6 +38,7 @@ class Neighbours final : public MarketView {
   const SiteRecord* record_of(const SiteName& site) const;
   std::string region_of(const SiteName& site) const;
   const PeerDirectory& peers() const { return peers_; }
+  LinkFacts link(const SiteName& site) const;
   // Whether a message would reach the site now, and an answer is to be expected.
   bool is_reached(const SiteName& site) const;
   // Whether what the site last said of its runs still holds.
@@ -50,24 +50,12 @@ class Neighbours final : public MarketView {
   // For what `speaker` says to the other side.
   HiddenNames names_beside(const SiteName& speaker) const;
 
-  LinkFacts link(const SiteName& site) const override;
-  bool isolated() const override { return false; }
-  std::optional<Instant> home_start(const JobId& /*job*/, Instant /*now*/) override { return std::nullopt; }
-  std::optional<Reason> why_not_sent_behind(const JobRequest& request, const SiteName& centre,
-                                            const std::string& region) const override {
-    return policy_.why_not_sent_behind(request, centre, region);
-  }
-  // The job's origin has decided that, by the regions that it allows.
-  bool may_have_system(const JobSystem& /*system*/, const SiteName& /*site*/) const override { return true; }
-  bool may_have_system_in(const std::string& /*region*/) const override { return true; }
-
  private:
   CentreMark own_mark_;
   const PeerDirectory& peers_;
   const Membership& membership_;
   CapacityView& members_;
   OuterLinks& outer_;
-  const SitePolicy& policy_;
   std::uint64_t peers_version_ = 0;
   std::array<HiddenNames::Names, 2> names_;  // by side
   std::set<CentreMark> marks_of_members_;

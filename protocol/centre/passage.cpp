@@ -29,6 +29,7 @@ Passage as_awarded(const Passage& passage) {
           .pool = passage.pool,
           .is_outward = passage.is_outward,
           .awarded_at = passage.awarded_at,
+          .gets_system = passage.gets_system,
           .owes_charge = passage.sold->terms.exists()};
 }
 

@@ -44,6 +44,7 @@ struct Passage {
   bool is_outward = false;     // the run leaves the centre's federation
   StoreId centre_store{};
   WallTime awarded_at{};
+  bool gets_system = false;  // the host may have the job's published system
 
   // --- These follow the run.
   StoreId host_store{};
@@ -67,7 +68,7 @@ struct Passage {
   HANSA_FIELDS(origin, origin_key, run, request, sold, host, alias, user_at_host, bid, bought, pool, is_outward,
                centre_store, awarded_at, host_store, state, question, is_given_up, is_answered, is_origin_forgotten,
                outputs_kept, owes_charge, outcome, return_reason, text.sentence, text.coded, kept_since, appended_group,
-               started_at)
+               started_at, appended_group, gets_system)
   bool operator==(const Passage&) const = default;
 };
 

@@ -103,6 +103,7 @@ void Controller::ask(Now now, Ticket ticket, const Caller&, const ListSites&, Ef
 }
 void Controller::ask(Now now, Ticket ticket, const Caller& caller, const GetStatus&, Effects& out) {
   auto status = site_queries_.status(now);
+  if (centre_) centre_->count_runs(status);
   status.problems = health_.look(now, nodes_.open_failures(now.wall));
   add_never_heard(now, trust_.peers, membership_, status.problems);
   add_unheard_since_restore(now, billing_->recovery.awaited(), membership_, status.problems);

@@ -20,9 +20,9 @@ void keep_to_one_able_node(ResourceRequest& resources) {
   resources.labels.emplace_back(systems_label);
 }
 
-}  // namespace
-
-bool gets_system(const MarketView& view, const JobRequest& request, const SiteRecord& site) {
+// `pools` are the site's own, or those of one region behind a centre.
+bool gets_system_in(const MarketView& view, const JobRequest& request, const SiteRecord& site,
+                    const std::vector<Pool>& pools) {
   if (!request.system->exists() || request.resources.nodes != 1 || !labels_meet(site.labels, {systems_label}))
     return false;
   auto resources = request.resources;
@@ -35,7 +35,13 @@ bool gets_system(const MarketView& view, const JobRequest& request, const SiteRe
     const bool is_wished = request.wishes.region.empty() || within_region(region, request.wishes.region);
     return is_wished && view.may_have_system_in(region) && !view.why_not_sent_behind(request, site.site, region);
   };
-  return std::ranges::any_of(site.pools, can_run_it) && view.may_have_system(*request.system, site.site);
+  return std::ranges::any_of(pools, can_run_it) && view.may_have_system(*request.system, site.site);
+}
+
+}  // namespace
+
+bool gets_system(const MarketView& view, const JobRequest& request, const SiteRecord& site) {
+  return gets_system_in(view, request, site, site.pools);
 }
 
 Shared<JobRequest> in_home_system(Shared<JobRequest> request) {
@@ -54,24 +60,23 @@ Shared<JobRequest> in_home_system(Shared<JobRequest> request) {
 }
 
 OpenRegions regions_behind(const MarketView& view, const JobRequest& request, const SiteRecord& centre) {
-  if (request.wishes.within > Duration{0}) return {{}, {ReasonCode::centre_passes_no, {{"option", "--within"}}}};
+  OpenRegions open{.regions = {}, .with_system = {}, .why_none = ReasonCode::centre_knows_no_region};
+  if (request.wishes.within > Duration{0}) {
+    open.why_none = {ReasonCode::centre_passes_no, {{"option", "--within"}}};
+    return open;
+  }
   std::map<std::string, std::vector<Pool>> by_region;
   for (const auto& pool : centre.pools) by_region[pool.behind->region].push_back(pool);
-  const bool has_system = gets_system(view, request, centre);
-  const auto there = has_system ? in_home_system(request) : Shared(request);
-  OpenRegions open{.regions = {}, .why_none = ReasonCode::centre_knows_no_region};
+  const auto in_system = request.system->exists() ? in_home_system(request) : Shared<JobRequest>();
   for (const auto& [region, pools] : by_region) {
-    if (has_system && !view.may_have_system_in(region)) continue;
+    const bool has_system = gets_system_in(view, request, centre, pools);
+    const SiteFacts facts{
+        .site = centre.site, .region = region, .labels = centre.labels, .pools = pools, .datasets = centre.datasets};
     auto why = view.why_not_sent_behind(request, centre.site, region);
-    if (!why) {
-      why = why_not(*there, {.site = centre.site,
-                             .region = region,
-                             .labels = centre.labels,
-                             .pools = pools,
-                             .datasets = centre.datasets});
-    }
+    if (!why) why = why_not(has_system ? *in_system : request, facts);
     if (!why) {
       open.regions.push_back(region);
+      if (has_system) open.with_system.push_back(region);
     } else if (why->code != ReasonCode::outside_region || open.why_none.code == ReasonCode::centre_knows_no_region) {
       open.why_none = std::move(*why);
     }

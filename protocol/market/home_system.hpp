@@ -17,7 +17,7 @@ namespace hansa {
 inline constexpr const char* in_system_label = "hansa:runs-published-system";
 
 // Whether the site may have the job's system, and can run the job in it on one node. Its architecture does not count:
-// a site with other processors must not run the job in its own software instead.
+// a site with other processors must not run the job in its own software instead. A centre gets it for its regions.
 bool gets_system(const MarketView& view, const JobRequest& request, const SiteRecord& site);
 
 // The request as a host runs it: with the volumes of its system, and without needs that the system meets.
@@ -29,9 +29,10 @@ std::optional<Reason> why_not_at(const MarketView& view, const JobRequest& reque
 
 struct OpenRegions {
   std::vector<std::string> regions;
-  Reason why_none;  // the reason against the region that comes closest
+  std::vector<std::string> with_system;  // those of them in which the job runs in its system
+  Reason why_none;                       // the reason against the region that comes closest
 };
-// Judges each region of a centre's pools like a site. A job that gets its system there goes only where that may go.
+// Judges each region of a centre's pools like a site.
 OpenRegions regions_behind(const MarketView& view, const JobRequest& request, const SiteRecord& centre);
 
 }  // namespace hansa

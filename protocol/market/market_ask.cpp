@@ -231,6 +231,7 @@ Call& Market::open_call(Now now, Call call, Survey survey, Effects& out) {
     const auto* site = capacity_.find(candidate.option.site);
     const bool has_system = site != nullptr && gets_system(view_, *request, site->record);
     const bool is_centre = site != nullptr && has_centre_label(site->record.labels);
+    auto behind = is_centre ? regions_behind(view_, *call.request, site->record) : OpenRegions();
     call.asked.push_back(ask(candidate, call.quote ? 0 : count));
     const auto defer_max = to_spare - candidate.option.transfer - candidate.option.expected_delay;
     out.send.push_back({candidate.option.site,
@@ -245,8 +246,8 @@ Call& Market::open_call(Now now, Call call, Survey survey, Effects& out) {
                                     .defer_max = std::max(Duration{0}, defer_max),
                                     .share = share,
                                     .hourly_prices = true,
-                                    .regions = is_centre ? regions_behind(view_, *call.request, site->record).regions
-                                                         : std::vector<std::string>()}});
+                                    .regions = std::move(behind.regions),
+                                    .regions_with_system = std::move(behind.with_system)}});
   }
   call.not_asked = std::move(survey.not_asked);
   call.left_out = survey.left_out;

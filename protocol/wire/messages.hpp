@@ -236,14 +236,15 @@ struct CallForBids {
   Duration defer_max{0};   // also the best hour at which the job could start within this time
   Shared<ShareClaim> share{};
   bool hourly_prices = false;  // the caller takes terms that have them
-  // In a call to a centre: the regions in which the job may run, as the centre's pools name them, and the centres that
-  // the call has passed.
+  // In a call to a centre: the regions in which the job may run, as the centre's pools name them, the centres that the
+  // call has passed, and those of the regions whose sites may have the job's published system.
   std::vector<std::string> regions{};
   std::vector<CentreMark> centres{};
+  std::vector<std::string> regions_with_system{};
 
   HANSA_FIELDS(call, request, count, answer_by, hold, appended_group, load_percent, appended_group, each_pool,
                each_task, defer_max, appended_group, share, appended_group, hourly_prices, appended_group, regions,
-               centres)
+               centres, appended_group, regions_with_system)
   bool operator==(const CallForBids&) const = default;
 };
 

@@ -70,6 +70,7 @@ void CheckedFederation::on_send(const SiteName& from, const Send& send) {
     checker_.leaves(from, aliases_.at_origin(send));
   }
   if (money_) money_->leaves(from, send);
+  if (listener_) listener_(send);
   if (!site(from).options().federation.empty()) check_link(site(from), send);
 }
 

@@ -28,6 +28,9 @@ class CheckedFederation final : public Federation {
   void count(Fault fault, const SimSite& site) { count_site(coverage_, fault, sites(), site); }
   void count(Fault fault, const SimSite& a, const SimSite& b) { count_pair(coverage_, fault, a, b); }
 
+  // The listener sees every message that a site sends from now on.
+  void listen(std::function<void(const Send&)> listener) { listener_ = std::move(listener); }
+
   InvariantChecker& checker() { return checker_; }
   // From the first call on, the invariants of billing are checked too.
   MoneyChecker& check_money();
@@ -60,6 +63,7 @@ class CheckedFederation final : public Federation {
   static void leftover_passages(const SimSite& site, std::vector<std::string>& found);
   void leftover_units(const SimSite& site, std::vector<std::string>& found) const;
 
+  std::function<void(const Send&)> listener_;
   Aliases aliases_;
   InvariantChecker checker_;
   LoanChecker loans_{checker_};

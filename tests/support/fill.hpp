@@ -112,7 +112,7 @@ class Filler {
   void fill(JobRequest& value) { fill_without(value, &value.route, &value.retries); }
   void fill(Agreement& value) { fill_without(value, &value.centre_store); }
   void fill(CapacityDigest& value) { fill_without(value, &value.passed); }
-  void fill(CallForBids& value) { fill_without(value, &value.regions, &value.centres); }
+  void fill(CallForBids& value) { fill_without(value, &value.regions, &value.centres, &value.regions_with_system); }
   // Likewise, they lack the published system, which came after release 0.5.0.
   void fill(Shared<JobSystem>& value) {
     if (!std::is_same_v<Source, CountingSource>) value = make<JobSystem>();

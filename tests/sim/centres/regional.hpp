@@ -23,6 +23,7 @@ struct RegionalSite {
 // A core costs 36 CNY an hour, and each centre adds a tenth.
 struct Regional : Small {
   static inline const Caller an_operator{.user = "root", .is_operator = true};
+  const SystemGuard* systems = nullptr;  // if set, all members run and publish systems under this guard
 
   void found(const std::vector<CentrePlan>& centres, const std::vector<RegionalSite>& members = {{"gansu", 1}}) {
     add_member({.name = "suzhou"}, 1);
@@ -89,6 +90,8 @@ struct Regional : Small {
     auto options = options_of(member.name);
     options.pools = {
         {.name = "cpu", .nodes = member.nodes, .per_node = {.cores = cores}, .price_per_unit_hour = member.price}};
+    options.controller.systems = systems;
+    if (systems != nullptr) options.controller.labels.emplace_back(systems_label);
     make_member(options, region_name(member.region));
     federation.add(std::move(options));
   }

@@ -1,41 +1,66 @@
-// Which regions behind a centre are asked for a job whose site has published its system.
+// Which regions behind centres get a job whose site has published its system, and which get that system too.
 #include <gtest/gtest.h>
 
-#include "hansa/types/site_abilities.hpp"
-#include "protocol/market/home_system.hpp"
+#include <map>
 
-namespace hansa {
+#include "tests/sim/centres/regional.hpp"
+
+namespace hansa::sim {
 namespace {
 
-struct SystemForOneRegion : testing::Test, MarketView {
-  LinkFacts link(const SiteName& /*site*/) const override { return {}; }
-  bool isolated() const override { return false; }
-  std::optional<Instant> home_start(const JobId& /*job*/, Instant /*now*/) override { return std::nullopt; }
-  bool may_have_system(const JobSystem& /*system*/, const SiteName& /*site*/) const override { return true; }
-  bool may_have_system_in(const std::string& region) const override { return region == "cn/west"; }
-  std::optional<Reason> why_not_sent_behind(const JobRequest& /*request*/, const SiteName& /*centre*/,
-                                            const std::string& /*region*/) const override {
-    return std::nullopt;
+using std::chrono::seconds;
+
+// Only gansu's region may have the system. Guizhou lies behind the same centres.
+struct SystemForOneRegion : Regional, SystemGuard {
+  std::map<std::string, bool> told_of_system;  // by the hosts that got an award
+
+  bool may_send(const JobSystem& /*system*/, const SiteName& /*site*/) const override { return true; }
+  bool may_send_behind_centre(const std::string& region) const override { return region == "cn/r1"; }
+
+  void SetUp() override {
+    systems = this;
+    plan.duration = seconds(90);
+    found(Layout::tiers, {{"gansu", 1}, {"guizhou", 2}});
+    federation.listen([this](const Send& send) {
+      const auto* award = std::get_if<Award>(&send.message);
+      if (award == nullptr || send.to.value.starts_with("centre")) return;
+      for (const auto& task : award->tasks) told_of_system[send.to.value] |= task.request->system->exists();
+    });
+  }
+  JobRequest in_system() const {
+    auto wanted = request();
+    auto& root = wanted.system.edit().volumes.emplace_back();
+    root.kind = VolumeKind::environment;
+    root.mount = "/";
+    wanted.system.edit().architecture = "x86_64";
+    return wanted;
   }
 };
 
+TEST_F(SystemForOneRegion, TheNextJobRunsInAnotherRegionWhoseHostLearnsNothingOfTheSystem) {
+  submit(0, in_system());
+  submit(0, in_system());
+  pass(seconds(30));
+  EXPECT_EQ(told_of_system, (std::map<std::string, bool>{{"gansu", true}, {"guizhou", false}}));
+  EXPECT_EQ(named("gansu").machine().alive() + named("guizhou").machine().alive(), 2U);
+}
+
 TEST_F(SystemForOneRegion, AJobThatAsksForAnotherRegionGoesThereWithoutIt) {
-  SiteRecord centre;
-  centre.labels = {centre_label, systems_label};
-  for (const auto* region : {"cn/north", "cn/west"}) {
-    centre.pools.push_back({.name = std::string(region) + ":cpux4",
-                            .nodes = 1,
-                            .per_node = {.cores = 4},
-                            .behind = PoolBehind{.region = region, .centres = {1}}});
-  }
-  JobRequest request;
-  request.resources.per_node.cores = 1;
-  request.system.edit().volumes.emplace_back();
-  EXPECT_TRUE(gets_system(*this, request, centre));
-  request.wishes.region = "cn/north";
-  EXPECT_FALSE(gets_system(*this, request, centre));
-  EXPECT_EQ(regions_behind(*this, request, centre).regions, std::vector<std::string>{"cn/north"});
+  auto wanted = in_system();
+  wanted.wishes.region = "cn/r2";
+  submit(0, wanted);
+  pass(seconds(30));
+  EXPECT_EQ(told_of_system, (std::map<std::string, bool>{{"guizhou", false}}));
+}
+
+TEST_F(SystemForOneRegion, JobsThatNeedAModuleWaitForTheRegionThatMayHaveIt) {
+  auto wanted = in_system();
+  wanted.wishes.host_labels = {"module:gromacs"};
+  submit(0, wanted);
+  submit(0, wanted);
+  pass(seconds(30));
+  EXPECT_EQ(told_of_system, (std::map<std::string, bool>{{"gansu", true}}));
 }
 
 }  // namespace
-}  // namespace hansa
+}  // namespace hansa::sim

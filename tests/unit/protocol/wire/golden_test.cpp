@@ -129,6 +129,8 @@ TEST(Golden, WhatCentresAddIsWrittenAsRecorded) {
   expect_golden(1, "RunRecord.route", encode(run));
   const CallForBids call{.call = {}, .request = {}, .regions = {"cn/west"}, .centres = {1, 2}};
   expect_golden(3, "CallForBids.centres", encode_frame(3, {Message{call}}));
+  const CallForBids with_system{.call = {}, .request = {}, .regions = {"cn/west"}, .regions_with_system = {"cn/west"}};
+  expect_golden(3, "CallForBids.system", encode_frame(3, {Message{with_system}}));
   expect_golden(3, "Progress.silent", encode_frame(3, {Message{Progress{.run = {}, .host_is_silent = true}}}));
 }
 
