@@ -16,6 +16,7 @@ Reason reason_of(const Decline& decline) {
                                ReasonCode::host_lacks_locale, ReasonCode::home_lacks_locale}) {
     if (detail.code == whole) return detail;
   }
+  if (code != ReasonCode::policy && detail.code == ReasonCode::centre_has_no_host) return detail;
   if (code != ReasonCode::policy && to_text(detail) == to_text(Reason(code))) return code;
   if (code != ReasonCode::policy) return {code, {{"said", std::move(detail)}}};
   return detail.code == code ? detail : Reason(code, {{"why", std::move(detail)}});

@@ -19,6 +19,15 @@ std::string in_short(const ArraySpec& array) {
   return std::to_string(tasks.size()) + " of " + std::to_string(tasks.front()) + "-" + std::to_string(tasks.back());
 }
 
+// Reverses site_in_job_name(): "wujiang" for "wujiang-3fa9c1". Empty for a name of another form.
+SiteName centre_in_job_name(const SiteName& site) {
+  constexpr std::size_t alias_digits = 6;
+  const auto dash = site.value.rfind('-');
+  const bool has_alias = dash != std::string::npos && site.value.size() - dash - 1 == alias_digits &&
+                         site.value.find_first_not_of("0123456789abcdef", dash + 1) == std::string::npos;
+  return has_alias ? SiteName{site.value.substr(0, dash)} : SiteName{};
+}
+
 }  // namespace
 
 std::string text_of(const JobName& name) {
@@ -60,6 +69,8 @@ Error JobLookup::why_no_task(const JobId& array, std::int32_t task) const {
 
 Error JobLookup::is_elsewhere(const JobName& name, const Reason& next) const {
   if (!peers_.knows(name.site)) {
+    if (const auto centre = centre_in_job_name(name.site); peers_.find(centre) != nullptr)
+      return not_found({ReasonCode::job_behind_centre, {{"job", text_of(name)}, {"site", centre.value}}});
     return not_found({ReasonCode::job_of_unknown_site, {{"job", text_of(name)}, {"site", name.site.value}}});
   }
   return not_found(

@@ -46,6 +46,7 @@ class Eligibility {
 
  private:
   bool fits_elsewhere(const JobRequest& request) const;
+  std::optional<std::string> region_of_named_sums(const JobRequest& request) const;
   void rely_on_system(JobRequest& request, ScriptNeeds& needs) const;
   void rely_on_misses(JobRequest& request, ScriptNeeds& needs) const;
   void keep_to_architectures(JobRequest& request, const ScriptNeeds& needs) const;

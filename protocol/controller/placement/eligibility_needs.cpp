@@ -141,7 +141,23 @@ bool Eligibility::keep_near_files(JobRequest& request, ScriptNeeds needs) const 
   return has_able_hosts;
 }
 
+// A partition such as "cn/west:cpux4", which sinfo lists for a centre's sum, stands for its region. Returns nothing
+// for a job that names a region itself, or any partition but the sums of one region.
+std::optional<std::string> Eligibility::region_of_named_sums(const JobRequest& request) const {
+  const auto& named = request.resources.pools;
+  if (named.empty() || !request.wishes.region.empty()) return std::nullopt;
+  auto region = region_of_summed_pool(named.front());
+  const auto is_sum_there = [&](const std::string& name) {
+    return name.starts_with(region + ':') && std::ranges::any_of(capacity_.sites(), [&](const auto& other) {
+             const auto& record = other.second.record;
+             return has_centre_label(record.labels) && std::ranges::contains(record.pools, name, &Pool::name);
+           });
+  };
+  return std::ranges::all_of(named, is_sum_there) ? std::optional(std::move(region)) : std::nullopt;
+}
+
 Shared<JobRequest> Eligibility::narrowed(Shared<JobRequest> request, const ScriptNeeds& needs) const {
+  if (auto region = region_of_named_sums(*request)) request.edit().wishes.region = std::move(*region);
   const bool asks_of_host = needs.pmi || !needs.features.empty() || !needs.provisions.empty();
   if (!asks_of_host && !is_tied(needs) && needs.architectures.empty() && !request->home->in_place) return request;
   auto narrower = *request;
@@ -176,8 +192,10 @@ Reason Eligibility::settle_handing_on(Shared<JobRequest>& request) const {
 }
 
 std::optional<Error> Eligibility::refuse_needs(Now now, const JobRequest& request, const ScriptNeeds& needs) const {
-  if (!is_tied(needs) && needs.architectures.empty()) return refuse(now, request);
+  const auto region = region_of_named_sums(request);
+  if (!region && !is_tied(needs) && needs.architectures.empty()) return refuse(now, request);
   auto narrower = request;
+  if (region) narrower.wishes.region = *region;
   auto left = needs;
   rely_on_system(narrower, left);
   keep_to_architectures(narrower, needs);

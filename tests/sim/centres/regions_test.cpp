@@ -2,6 +2,7 @@
 // outer link for the members' names and keys.
 #include <gtest/gtest.h>
 
+#include "protocol/wire/decline_text.hpp"
 #include "tests/sim/centres/idle_regions.hpp"
 #include "tests/sim/centres/regional.hpp"
 
@@ -196,6 +197,39 @@ TEST_F(Tiers, AJobPassesFourCentresToTheRegionThatItAsksFor) {
   expect_rest();
 }
 
+TEST_F(Tiers, APartitionThatIsASumSendsTheJobToItsRegion) {
+  found(Layout::tiers, {{"gansu", 1, 1, 1}, {"guizhou", 2}});
+  auto wanted = request(1);
+  wanted.resources.pools = {"cn/r2:cpux4"};
+  submit(0, wanted);
+  expect_rest();
+  EXPECT_EQ(runs_at("guizhou"), 1U);
+}
+
+TEST_F(Regions, ACentresStatusCountsItsPassedRunsAndItSaysWhoKnowsWhyTheyWait) {
+  plan.duration = seconds(90);
+  found(Layout::two_regions);
+  submit(0, request());
+  submit(0, request());
+  pass(seconds(10));
+  auto& centre = named("centre-1a");
+  const auto status = ask<SiteStatus>(centre, GetStatus{});
+  EXPECT_EQ(status.runs_here, 1U);
+  EXPECT_EQ(status.runs_queued_here, 1U);
+  const auto& passage = centre.controller().centre()->transit().passages().begin()->second;
+  std::string answer;
+  centre.call(an_operator, WhyJob{{site_in_job_name(passage.origin, passage.run.job.store), passage.run.job.number}},
+              [&](const ApiReply& reply) { answer = reply.error().text; });
+  pass(seconds(1));
+  EXPECT_TRUE(answer.contains("came through the centre centre-0a")) << answer;
+}
+
+TEST_F(Regions, ACentreThatHasLostItsLinkIsNotCalledBusy) {
+  const Decline decline{.reason = DeclineReason::too_busy,
+                        .text = Reason(ReasonCode::centre_has_no_host, {{"why", Reason(ReasonCode::not_connected)}})};
+  EXPECT_EQ(reason_of(decline).code, ReasonCode::centre_has_no_host);
+}
+
 TEST_F(Tiers, AKeepRuleJudgesTheRegionWhereTheJobWouldRun) {
   found(Layout::tiers, {{"gansu", 1, 4, 1}, {"guizhou", 2}});
   site(0).set_policy(std::make_shared<KeptOutOf>("cn/r1"));
@@ -245,6 +279,20 @@ TEST(IdleMembers, TrafficDoesNotGrowWithTheSizeOfAnotherRegion) {
   EXPECT_EQ(large.pools_seen, 4U);
   EXPECT_LT(large.of_member, 1.1 * small.of_member);
   EXPECT_LT(large.on_outer_link, 1.1 * small.on_outer_link);
+}
+
+TEST(IdleMembers, GetNewRoundTripsTheMoreRarelyTheMorePoolsTheySee) {
+  IdleRegions regions(std::vector<std::size_t>(12, 3));
+  regions.measure(seconds(120), seconds(1));
+  const auto pools = [&] { return regions.sites().front()->controller().capacity().find({"centre-0a"})->record.pools; };
+  auto known = pools();
+  std::size_t changes = 0;
+  for (int second = 0; second < 300; ++second) {
+    regions.run_until(regions.timeline().now() + seconds(1));
+    changes += std::exchange(known, pools()) == pools() ? 0 : 1;
+  }
+  ASSERT_EQ(known.size(), 44U);
+  EXPECT_LE(changes, (300 / known.size()) + 1);
 }
 
 }  // namespace
