@@ -51,7 +51,7 @@ Reason Market::how_by_figure(const Call& call, const Standing& best) {
   const ReasonValue site("site", best.option.site.value);
   if (figures.late) return {ReasonCode::earliest_offer, {site}};
   const auto& terms = best.asked ? *best.asked->bid->terms : *best.own->terms;
-  const ReasonValue cost("cost", format_money({figures.cost, terms.price.currency}));
+  const ReasonValue cost("cost", cost_in_sentence(figures.cost, terms.price.currency));
   if (!call.request->wishes.greenest) return {ReasonCode::cheapest_offer, {site, cost, {"pool", best.pool()}}};
   if (!figures.energy.knows_co2) return {ReasonCode::co2_unknown, {site, cost}};
   return {ReasonCode::greenest_offer, {site, {"co2_g", figures.energy.co2_kg * 1000}, {"pool", best.pool()}}};
@@ -61,7 +61,11 @@ Reason Market::how_of(Instant now, const Call& call, const std::vector<Standing>
   if (bids.empty()) return ReasonCode::no_usable_bid;
   if (call.request->wishes.ranks_by_figure()) {
     const auto taken = std::ranges::find_if(bids, [](const Standing& each) { return each.used > 0; });
-    if (taken != bids.end()) return how_by_figure(call, *taken);
+    if (taken != bids.end()) {
+      auto how = how_by_figure(call, *taken);
+      if (bids.size() == 1) how.add(ReasonCode::only_offer);
+      return how;
+    }
     if (call.compares_all) return ReasonCode::no_usable_bid;
   }
   auto chosen = std::ranges::find_if(bids, [](const Standing& each) { return each.used > 0; });

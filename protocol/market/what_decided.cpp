@@ -5,7 +5,6 @@
 #include <string_view>
 #include <utility>
 
-#include "hansa/types/money.hpp"
 #include "messages/outlook.hpp"
 
 namespace hansa {
@@ -66,6 +65,10 @@ ReasonId code_of_largest_lead(const ScoredOffer& winner, const ScoredOffer& lose
 
 }  // namespace
 
+std::string cost_in_sentence(Amount cost, const std::string& currency) {
+  return format_money({cost < amount_of(1) ? cost : rounded_to_cents(cost), currency});
+}
+
 Reason what_decided(const ScoredOffer& winner, const ScoredOffer& loser, const JobRequest& request,
                     const std::string& currency) {
   const auto cost = figures_of(winner.option, request).cost;
@@ -76,8 +79,8 @@ Reason what_decided(const ScoredOffer& winner, const ScoredOffer& loser, const J
   Reason decided(code, {{"site", winner.option.site.value}, {"peer", loser.option.site.value}});
   if (code == ReasonCode::decided_by_start) decided.values.emplace_back("lead_s", lead_in_term(winner, loser, "start"));
   if (code == ReasonCode::decided_by_price) {
-    decided.values.emplace_back("cost", format_money({cost, currency}));
-    decided.values.emplace_back("peer_cost", format_money({peer_cost, currency}));
+    decided.values.emplace_back("cost", cost_in_sentence(cost, currency));
+    decided.values.emplace_back("peer_cost", cost_in_sentence(peer_cost, currency));
   }
   return decided;
 }

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "hansa/score.hpp"
+#include "hansa/types/money.hpp"
 #include "hansa/types/reason.hpp"
 
 namespace hansa {
@@ -14,6 +15,9 @@ struct ScoredOffer {
   Option option;
   ScoreCard card;
 };
+
+// "19.52 CNY". Less than one unit of the currency keeps its digits, since cents might say nothing of it.
+std::string cost_in_sentence(Amount cost, const std::string& currency);
 
 // Names the consideration by which `winner` beats `loser`. The loser must not rank better.
 Reason what_decided(const ScoredOffer& winner, const ScoredOffer& loser, const JobRequest& request,

@@ -40,7 +40,7 @@ Slot take_slot(std::string_view& sentence) {
 }
 
 std::string number_text(double number, std::string_view format) {
-  if (format == "seconds") return printed("%.1f s", number);
+  if (format == "seconds") return number < 120 ? printed("%.1f s", number) : span_text(number);
   if (format == "ms") return ms_text(number);
   if (format == "span") return span_text(number);
   if (format == "hours") return printed("%.3g h", number / 3600);

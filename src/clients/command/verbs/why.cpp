@@ -24,7 +24,7 @@ namespace {
 
 std::string decimal(double number) {
   char text[48];
-  std::snprintf(text, sizeof text, "%.4g", number);
+  std::snprintf(text, sizeof text, number < 9'999 ? "%.4g" : "%.0f", number);
   return text;
 }
 

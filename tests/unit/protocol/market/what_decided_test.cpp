@@ -45,11 +45,11 @@ class Deciding : public MarketTest {
 };
 
 TEST_F(Deciding, AnEarlierStartIsToldByBothStarts) {
-  EXPECT_EQ(how(Offer{10, minutes(30)}, {{10}}), "a would start it in 0.0 s, this site in 1800.0 s");
+  EXPECT_EQ(how(Offer{10, minutes(30)}, {{10}}), "a would start it in 0.0 s, this site in 30 min");
 }
 
 TEST_F(Deciding, HoursOfWaitingOutweighALowerPrice) {
-  EXPECT_EQ(how(Offer{20, minutes(180)}, {{10}}), "a would start it in 0.0 s, this site in 10800.0 s");
+  EXPECT_EQ(how(Offer{20, minutes(180)}, {{10}}), "a would start it in 0.0 s, this site in 3 h 0 min");
 }
 
 TEST_F(Deciding, AJobThatLeavesForALowerPriceIsToldBothCosts) {
@@ -70,6 +70,12 @@ TEST_F(Deciding, ASingleBidIsCalledTheOnlyOne) {
   EXPECT_EQ(how(std::nullopt, {{10}}), "a would start it in 0.0 s; no other site made a usable offer");
 }
 
+TEST_F(Deciding, TheCheapestOfOneOfferIsCalledTheOnlyOneAndItsCostIsInCents) {
+  request.wishes.prefer = Prefer::cheapest;
+  EXPECT_EQ(how(std::nullopt, {{19.52056}}),
+            "a is the cheapest: 19.52 in its pool a100; no other site made a usable offer");
+}
+
 TEST_F(Deciding, AWaitingJobIsToldItsOwnPlaceInTheQueue) {
   site("a", 4, 0, 7'200);
   place(1, gpus(8), minutes(10), true);
@@ -80,7 +86,7 @@ TEST_F(Deciding, AWaitingJobIsToldItsOwnPlaceInTheQueue) {
   hear("a", bid(call_in(tick(5'000)).call, {1}));
   const auto verdict = only_verdict();
   ASSERT_TRUE(verdict.explanation);
-  EXPECT_EQ(to_text(verdict.explanation->how), "a would start it in 0.0 s, this site in 3600.0 s");
+  EXPECT_EQ(to_text(verdict.explanation->how), "a would start it in 0.0 s, this site in 60 min");
 }
 
 TEST_F(Deciding, TheTermWithTheLargestLeadDecides) {
