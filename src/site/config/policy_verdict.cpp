@@ -41,7 +41,7 @@ Result<JudgedPolicy> judge_policy(std::string text, const std::string& name, con
   }
   if (auto usable = check_policy_accounts(*rules, daemon); !usable)
     return make_error(usable.error().kind, concerning(name, usable.error()));
-  for (auto& unknown : unknown_sites_in(*rules, known.sites)) warnings.push_back(std::move(unknown));
+  if (!may_lack_members(config.state)) warnings.append_range(unknown_sites_in(*rules, known.sites));
   for (auto& futile : futile_ranges_in(*rules)) warnings.push_back(std::move(futile));
   for (auto& warning : warnings) warning = concerning(name, usage_error(warning));
   return JudgedPolicy{JudgedPolicy::Source::file, std::move(text), std::move(*rules), std::move(warnings)};

@@ -139,6 +139,19 @@ class Configuration(unittest.TestCase):
                     self.assertEqual(code != 0, is_refused, said)
                     self.assertIn(sentence, said)
 
+    def test_a_restored_site_does_not_call_a_name_unknown_before_it_has_listed_its_members(self):
+        self.site.write_policy('[[guests.rule]]\nname = "friends"\ndecide = "accept"\nsites = ["huqiu"]\n')
+        self.site.start()
+        self.assertIn("matches no site", self.site.hansa("reload", self.file.parent).stderr)
+        backup, restored = (self.file.parent.with_name(name) for name in ("site.backup", "restored"))
+        for words in (("backup", backup), ("restore", backup, restored)):
+            self.assertEqual(self.site.hansa(*words).returncode, 0)
+        self.file = restored / "hansad.toml"
+        self.site.stop()
+        checked = self.hansad("--check")
+        self.assertEqual(checked.returncode, 0, checked.stderr)
+        self.assertNotIn("matches no site", checked.stderr)
+
     def problems(self):
         return {each["code"] for each in json.loads(self.site.hansa("status", "--json").stdout)["problems"]}
 
