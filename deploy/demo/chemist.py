@@ -1,5 +1,6 @@
 """The chemist's home folder: a Slurm script, its input, and a program that no site has installed."""
 import math
+import shlex
 import shutil
 import subprocess
 from itertools import combinations
@@ -54,7 +55,8 @@ class Chemist:
         if made.returncode != 0:
             raise DemoError(f"python3 -m venv failed: {made.stdout}{made.stderr}")
         shutil.copy(WORKLOADS / "relax.py", next(venv.glob("lib/python*/site-packages")))
-        (venv / "bin/relax").write_text(f"#!{venv}/bin/python3\nfrom relax import main\nmain()\n")
+        python = shlex.quote(f"{venv}/bin/python3")  # a line with #! could not name a path that has a space
+        (venv / "bin/relax").write_text(f"#!/bin/sh\nexec {python} -c 'from relax import main; main()' \"$@\"\n")
         (venv / "bin/relax").chmod(0o755)
 
     def job_in(self, name: str, host: str) -> Job:

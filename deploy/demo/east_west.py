@@ -123,8 +123,9 @@ class EastWest(Story):
         if abs(billed - booked) > Decimal("0.005") * len(to_origins):
             raise DemoError(f"the bills to the origins come to {billed} CNY, but the origins booked {booked}")
         self.narrator.chapter("The bills add up")
-        self.narrator.say("What each job was charged, in CNY. Energy and CO2 are estimates.")
-        self.narrator.table([("JOB", "PAID TO", "REGION", "A UNIT-HOUR", "COST", "WH", "G CO2", "G A KWH"),
+        self.narrator.say("The offers were for each job's whole time limit, but a job pays only for the seconds that it ran. "
+                          "These are its charges in CNY, with estimates of its energy and CO2:")
+        self.narrator.table([("JOB", "PAID TO", "REGION", "PRICE/UNIT-HOUR", "COST", "ENERGY (Wh)", "CO2 (g)", "CO2 (g/kWh)"),
                              *map(self.charge_row, self.jobs)])
         self.narrator.say(f"What each owner earned and owes, by {len(signed)} bills that both sides signed:")
         self.narrator.table(bills.balances(self, signed))

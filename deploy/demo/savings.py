@@ -82,8 +82,8 @@ class Savings:
 
     def table(self) -> list[tuple[str, ...]]:
         rows = {**self.by_job, "all": [self.isolated, self.federated]}
-        return [("JOB", "WAIT ISOLATED", "FEDERATED", "CNY ISOLATED", "FEDERATED"),
-                *((label, span(alone.wait_s).rjust(13), span(joined.wait_s).rjust(9), f"{alone.cost:12.2f}", f"{joined.cost:9.2f}")
+        return [("JOB", "WAIT ISOLATED", "WAIT FEDERATED", "CNY ISOLATED", "CNY FEDERATED"),
+                *((label, span(alone.wait_s).rjust(13), span(joined.wait_s).rjust(14), f"{alone.cost:12.2f}", f"{joined.cost:13.2f}")
                   for label, (alone, joined) in rows.items())]
 
     def sentence(self) -> str:

@@ -98,7 +98,8 @@ class Story(ABC):
         """Checks how and where the job ended. Returns what was found in its outputs."""
         for row in self.rows(job):
             if row["state"] != job.ends:
-                raise DemoError(f"{row['id']} ended {row['state']} ({row['reason']}), not {job.ends}")
+                log = self.at(job).hansa("logs", "--tail", "5", row["id"]).out
+                raise DemoError(f"{row['id']} ended {row['state']} ({row['reason']}), not {job.ends}\n{log}".strip())
             if job.hosts and place_of(row) not in job.hosts:
                 raise DemoError(f"{row['id']} ran at {place_of(row)}, not at {' or '.join(sorted(job.hosts))}")
         try:

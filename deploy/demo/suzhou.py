@@ -37,8 +37,9 @@ class Suzhou(Story):
         self.count_savings([argon, *others])
 
     def open_sites(self) -> None:
-        self.narrator.say(f"This machine starts {len(self.city)} sites in Suzhou, 1 in Gansu, and for each region a centre that passes "
-                          "jobs on. The sites' GPUs and prices are made up. The jobs are real, and compute on this CPU.")
+        self.narrator.say(f"This machine starts {len(self.city)} sites in Suzhou and 1 in Gansu. Each region has a centre that passes "
+                          f"jobs on: {EAST_CENTRE} and {WEST_CENTRE}. The sites' GPUs and prices are made up. The jobs are real, "
+                          "and compute on this CPU.")
         self.federation.make()
         self.centres.connect()
         self.federation.open([*self.city, EAST_CENTRE], self.wait)
@@ -53,11 +54,13 @@ class Suzhou(Story):
         self.fill_sites()
         job = chemist.job_in("argon", self.far.plan.region)
         gpus = sum(self.a100_of(name)["units"] for name in self.city)
-        self.narrator.say(f"All {gpus} A100 GPUs in Suzhou are busy. A chemist at the site {HOME} submits her usual script:")
+        self.narrator.say(f"All {gpus} A100 GPUs in Suzhou are busy for hours, with jobs that only sleep. A chemist at the site {HOME} "
+                          "has run her usual script there before, and submits it again:")
         self.narrator.typed(f"cat {SCRIPT}", chemist.script)
         self.narrator.typed(f"sbatch {SCRIPT}", chemist.sbatch(job).out)
         self.jobs.append(job)
         self.wait_for_results(job)
+        self.narrator.say("A moment later, the job has ended, and its result is in her folder:")
         self.narrator.typed("ls", "  ".join(sorted(path.name for path in job.folder.iterdir())))
         self.tell_way(job, chemist)
         self.compare_with_home(job, earlier)
@@ -99,7 +102,8 @@ class Suzhou(Story):
         if not any(guest["state"] == "COMPLETED" for guest in guests):
             raise DemoError(f"{job.id} has ended, but {FAR} has completed no guest")
         software = "her Python environment" if chemist.has_venv else "her program"
-        self.narrator.say(f"It went {HOME} → {EAST_CENTRE} → {WEST_CENTRE} → {FAR}, through two centres, and took {software} along.")
+        self.narrator.say(f"It went {HOME} → {EAST_CENTRE} → {WEST_CENTRE} → {FAR}, through two centres, and took {software} along. "
+                          "It took the offer that ends it soonest for the money:")
         self.narrator.table(self.offers(job))
 
     def offers(self, job: Job) -> list[tuple[str, ...]]:
@@ -116,7 +120,7 @@ class Suzhou(Story):
             if ports := site.open_ports():
                 raise DemoError(f"{site.name} should only dial out, but listens on the port {ports[0]}")
         there, here = (span(self.rows(each)[0]["outcome"]["elapsed_s"]) for each in (job, earlier))
-        self.narrator.say(f"{RESULT} is the same, byte for byte, as from an earlier run at {HOME}. The job took {there} in Gansu, "
+        self.narrator.say(f"{RESULT} is the same, byte for byte, as from her run at {HOME}. The job took {there} in Gansu, "
                           f"and {here} at home. Neither {HOME} nor {FAR} has an open port.")
 
     # --- 2. No master
@@ -126,12 +130,14 @@ class Suzhou(Story):
         victim = self.sites[FOUNDER]
         first_run = self.rows(self.fillers[FOUNDER])[0]
         victim.kill()
-        self.narrator.say(f"{FOUNDER} founded Suzhou's federation. Its daemon gets kill -9. Then other sites get new jobs:")
+        self.narrator.say(f"{FOUNDER} founded Suzhou's federation. Its daemon gets kill -9. Then other sites get new jobs: two "
+                          "trainings (speech, driving), a year's accounts (books) and the frames of a film.")
         jobs = [self.submit(job) for job in self.new_work()]
         self.wait_for_all(jobs)
         for job in jobs:
             self.verify(job)
         self.narrator.table(table_of(self, jobs))
+        self.narrator.say(f"An offer of the centre {EAST_CENTRE} stands for a site in Gansu, whose name the centres hide.")
         self.wait(READY_S, lambda: not any(self.sees_victim()), f"all sites to miss {FOUNDER}")
         self.restart(victim, first_run)
         return jobs
@@ -165,7 +171,8 @@ class Suzhou(Story):
     def count_savings(self, jobs: list[Job]) -> None:
         self.narrator.chapter("What federating saved")
         self.narrator.say(f"These jobs ended after seconds, and the owners signed {len(bills.settle(self))} bills for them. Now "
-                          "hansa simulate replays the same jobs at isolated and at federated sites, each for its whole time limit:")
+                          "hansa simulate replays the same jobs at isolated and at federated sites, each for its whole time limit. "
+                          "The film's wait is the sum of its tasks' waits.")
         savings = Savings(self, jobs, list(self.fillers.values()), [self.sites[name].plan for name in self.city], [self.far.plan])
         self.narrator.table(savings.table())
         self.narrator.say(savings.sentence())

@@ -8,10 +8,10 @@ HEADER = ("JOB", "FROM", "RAN AT", "WHY THERE")
 
 
 def why_there(story: Story, job: Job, rows: list[dict]) -> str:
-    """The sentence of hansa why. For an array, that on its first task which left."""
+    """The sentence of hansa why, with the name of the job's own site. For an array, that on its first task which left."""
     row = next((row for row in rows if row["host"] != row["origin"]), rows[0])
     if how := story.note(job, row).get("how"):
-        return how
+        return how.replace("this site", job.origin)
     return "its own site could start it at once" if row["host"] == row["origin"] else ""
 
 

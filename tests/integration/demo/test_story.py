@@ -1,6 +1,7 @@
 """What ./dev demo tells. The demo checks its own claims; these tests check that it makes them, and that its figures agree."""
 import os
 import re
+import signal
 import subprocess
 import sys
 import tempfile
@@ -20,14 +21,15 @@ HOUR_S = 3_600
 TWO_MARGINS = 1.03 ** 2
 
 
-def demo(*options, build=PROGRAMS.parent):
-    return subprocess.run([DEMO / "run", build, *options], text=True, capture_output=True, env=dict(os.environ, COLUMNS="110"))
+def demo(*options, build=PROGRAMS.parent, **variables):
+    return subprocess.run([DEMO / "run", build, *options], text=True, capture_output=True,
+                          env=dict(os.environ, COLUMNS="110", **variables))
 
 
 class Told(unittest.TestCase):
     @classmethod
-    def play(cls, *options):
-        done = demo(*options)
+    def play(cls, *options, **variables):
+        done = demo(*options, **variables)
         print(done.stdout, done.stderr)
         if "--keep" in options:
             cls.addClassCleanup(subprocess.run, done.stdout.splitlines()[-1], shell=True, check=True)
@@ -46,12 +48,14 @@ class Told(unittest.TestCase):
 class Story(Told):
     @classmethod
     def setUpClass(cls):
-        cls.film = Path(cls.enterClassContext(tempfile.TemporaryDirectory())) / "film.png"
-        cls.play("--film", cls.film)
+        folder = Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="a b")))
+        folder.chmod(0o755)
+        cls.film = folder / "film.png"
+        cls.play("--film", cls.film, TMPDIR=str(folder))
 
     def test_it_opens_with_a_plain_script_whose_result_appears_in_the_folder(self):
         self.assert_in_order(r"1\. ", r"All \d+ A100 GPUs in Suzhou are busy", r"\$ cat job.sh #!/bin/bash #SBATCH ",
-                             r"\$ sbatch job.sh Submitted batch job \d+ \$ ls argon.xyz job.sh (relax.py )?relaxed.xyz slurm-\d+.out",
+                             r"\$ sbatch job.sh Submitted batch job \d+ A moment later.* \$ ls argon.xyz job.sh (relax.py )?relaxed.xyz slurm-\d+.out",
                              "sjtu → jiangsu → lanzhou → gansu", r"gansu \(chosen\)", "the same, byte for byte", "Neither sjtu nor gansu has an open port")
         self.assertNotRegex(self.printed, "#HANSA|--region|--sites")
 
@@ -65,9 +69,9 @@ class Story(Told):
 
     def test_each_reason_says_what_decided(self):
         self.assert_in_order("speech taihu taihu its own site could start it at once",
-                             r"driving huqiu \S+ \w+ would start it in [\d.]+ s(, this site in \d{4,}\.\d s|; the \w+ decided)",
+                             r"driving huqiu \S+ \w+ would start it in [\d.]+ s(, huqiu in (\d+ h )?\d+ min|; the \w+ decided)",
                              r"books changshu \w+ \w+ is the cheapest: [\d.]+ CNY")
-        self.assertNotRegex(self.words, r"in (\S+) s, this site in \1 s")
+        self.assertNotRegex(self.words, r"in (\S+) s, \w+ in \1 s")
 
     def test_it_ends_with_savings_that_follow_from_the_scenario(self):
         table = self.printed.partition("3. What federating saved")[2]
@@ -130,6 +134,21 @@ class Exits(unittest.TestCase):
 
     def test_without_programs_it_ends_with_2(self):
         self.assertEqual(demo(build=self.build).returncode, 2)
+
+    def end_in_the_first_chapter(self, end):
+        self.build.chmod(0o755)
+        with subprocess.Popen([DEMO / "run", PROGRAMS.parent], text=True, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+                              env=dict(os.environ, TMPDIR=str(self.build))) as running:
+            next(line for line in running.stdout if line.startswith("1. "))
+            end(running)
+            self.assertNotIn("Traceback", running.stderr.read())
+        self.assertEqual((running.returncode, list(self.build.iterdir())), (130, []))
+
+    def test_a_closed_terminal_ends_all_that_it_has_started(self):
+        self.end_in_the_first_chapter(lambda running: running.send_signal(signal.SIGHUP))
+
+    def test_a_closed_pipe_ends_all_that_it_has_started(self):
+        self.end_in_the_first_chapter(lambda running: running.stdout.close())
 
     def test_a_step_that_fails_ends_it_with_1_and_the_cause(self):
         (self.build / "bin").mkdir()
