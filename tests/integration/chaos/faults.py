@@ -110,7 +110,7 @@ class Faults:
         if site is None:
             return False
         first = site.process
-        code, said = site.try_to_start()
+        code, said = site.try_to_start(has_reason=lambda: first.poll() is None)
         if first.poll() is not None:
             return False  # killed meanwhile: then the other was right to take the lock
         if code != 1 or REFUSED_BESIDE not in said or len(said.splitlines()) != 1:

@@ -167,14 +167,19 @@ class ChaosSite(Site):
         except OSError:
             return False
 
-    def try_to_start(self):
-        """A start that is expected to be refused, beside what runs: (exit code, what it says)."""
+    def try_to_start(self, has_reason=lambda: True):
+        """A start that is expected to be refused, beside what runs: (exit code, what it says).
+
+        It is given up as soon as the refusal has lost its reason, because no other fault ends meanwhile."""
         words = [*self.inside, f"{PROGRAMS}/hansad", "--config", self.config]
-        try:
-            done = subprocess.run(words, text=True, capture_output=True, timeout=120, check=False)
-        except subprocess.TimeoutExpired:
-            return None, "it runs"
-        return done.returncode, done.stderr.strip()
+        end = time.monotonic() + 120
+        with subprocess.Popen(words, text=True, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE) as started:
+            while has_reason() and time.monotonic() < end:
+                with contextlib.suppress(subprocess.TimeoutExpired):
+                    said = started.communicate(timeout=0.1)[1]
+                    return started.returncode, said.strip()
+            started.kill()
+        return None, "it runs"
 
     # Its runs' wrappers
     def shims(self):
