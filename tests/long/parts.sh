@@ -107,11 +107,12 @@ long_charges() {
   HANSA_CHARGES=1000000 "$build_dir/tests/site_test" --gtest_filter='StoredCharges.Many*'
 }
 
-# an upgrade from the programs of the last release, beside a site that keeps them
+# an upgrade from the programs of the last release, beside a site that keeps them; and of four sites in turn, under load
 long_release() {
   build_commit "$last_release"
   build
   HANSA_RELEASED_PROGRAMS=$other_programs python3 tests/integration/operations/test_versions.py
+  HANSA_RELEASED_PROGRAMS=$other_programs python3 tests/integration/operations/test_rolling_upgrade.py
 }
 
 # logs on a full link, bandwidth caps, a fast link and idle traffic, beside the last release
