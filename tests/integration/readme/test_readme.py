@@ -36,7 +36,8 @@ class Reader(unittest.TestCase):
                               input=typed, capture_output=True, env=variables)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         if not plays_nodes:
-            self.assertNotRegex(done.stderr, "warning: (the )?pool")
+            logs = "".join(log.read_text(encoding="utf-8") for log in self.folder.glob("*/hansad.log"))
+            self.assertNotRegex(done.stderr + logs, "warning: (the )?pool")
         return done.stdout
 
 
@@ -57,6 +58,10 @@ class English(Reader):
         self.assertIn("taihu-1 is COMPLETED at huqiu", printed)
         self.assertEqual(printed.splitlines().count("counting at huqiu"), 2, printed)
         self.assertEqual(printed.splitlines().count("3 words.txt"), 2, printed)
+
+    def test_the_readmes_sites_start_again_when_their_lines_are_pasted_again(self):
+        printed = self.follow(self.two_sites(), "kill %1 %2; wait\n", self.two_sites(), "hansa wait taihu-2\nhansa logs taihu-2\n")
+        self.assertEqual(printed.splitlines()[-1], "I run at huqiu")
 
     def test_the_operators_quickstart_joins_two_sites_and_runs_a_guest(self):
         printed = self.follow(*blocks(f"{self.DOCS}/operators/quickstart.md"))
