@@ -2,7 +2,7 @@ import type { Texts } from "./area";
 
 export default {
   rentals: ["Rentals", "整机租用"],
-  rentalsAll: ["Rentals and offers", "租约与报价"],
+  rentalsAll: ["Rentals and offers", "租用合同与报价"],
   rentalNone: ["No nodes are rented by the day.", "暂无按天租用的节点。"],
   rentalOffer: ["Offer nodes", "出租节点"],
   rentalOfferHelp: [
@@ -11,7 +11,7 @@ export default {
   ],
   rentalRenter: ["Renter", "承租方"],
   rentalFirstDay: ["First day", "起租日"],
-  rentalDay: ["A day of the rental {0}", "租约 {0} 的一天"],
+  rentalDay: ["A day of the rental {0}", "租用合同 {0} 的一天"],
   rentalDays: ["Days", "天数"],
   rentalPrice: ["Price of an accelerator or core for an hour", "每卡时或每核时单价"],
   rentalAccept: ["Accept", "承租"],
@@ -24,7 +24,7 @@ export default {
   rentalAskEnd: ["End {0}?", "终止 {0}？"],
   rentalEndHelp: [
     "An offer ends at once. A rental ends once both owners have agreed, with the day on which its last job ends.",
-    "报价立即失效。租约须双方同意，并在最后一个作业结束的当天终止。",
+    "报价立即失效。租用合同须双方同意，并在最后一个作业结束的当天终止。",
   ],
   rentalEndSigned: ["{0} agrees to end it", "{0} 已同意提前终止"],
   rentalExpires: ["until {0}", "有效期至 {0}"],
@@ -38,7 +38,7 @@ export default {
   rentalUsed: ["Utilisation", "利用率"],
   rentalHours: ["{0} of {1} unit-hours", "已用 {0}，共 {1} 卡时（核时）"],
   rentalInUse: ["In use now", "当前占用"],
-  rental_changed: ["Rental changed", "租约有更新"],
+  rental_changed: ["Rental changed", "租用合同有更新"],
   rental_preparing: ["Waits for Slurm", "等待 Slurm 预留"],
   rental_offered: ["Offered", "已报价"],
   rental_accepted: ["Waits for the host", "等待出租方确认"],
