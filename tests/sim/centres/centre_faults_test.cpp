@@ -130,5 +130,28 @@ TEST_F(CentreFaults, ARestoredOriginGetsItsRunsEnd) {
   expect_one_completed_run();
 }
 
+using CheckpointBehindCentres = Regional;
+
+TEST_F(CheckpointBehindCentres, IsAwaitedWhileItsHostIsHeardAndGivenUpWhenThatFallsSilent) {
+  plan.duration = seconds(90);
+  found(Layout::two_regions, {{"gansu", 1, 1, 1}, {"ningxia", 1}});
+  named("gansu").transfers().state_of = [](const RunKey& /*run*/) {
+    return CheckpointState{.list = {{{1}}}, .list_bytes = 10, .bytes = 1'000};
+  };
+  auto wanted = request();
+  wanted.wishes.prefer = Prefer::cheapest;
+  wanted.checkpoint = "state";
+  const auto id = submit(0, wanted);
+  pass(seconds(10));
+  site(0).transfers().full = true;  // so the checkpoint does not arrive
+  federation.checker().reran_by_hand(id);
+  ask<Acknowledged>(site(0), ActOnJob{.act = JobAct::requeue, .job = {site(0).name(), id.number}});
+  pass(std::chrono::minutes(20));
+  ASSERT_TRUE(job(0, id).checkpoint->awaited());
+  federation.crash(named("gansu"), &SimSite::crash);
+  pass(std::chrono::minutes(20));
+  EXPECT_EQ(runs_at("ningxia"), 1U);
+}
+
 }  // namespace
 }  // namespace hansa::sim
