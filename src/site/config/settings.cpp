@@ -321,8 +321,8 @@ std::vector<Setting> backend_settings() {
                             is_module_name(text.substr(equals + 1));
                    }),
       list_setting({"backend", "modules_kept",
-                    "Modules whose folders hansa prepare must not send to other sites, such as licensed software. A * "
-                    "stands for any text."},
+                    "Modules that hansa system publish and hansa prepare must not send to other sites, such as "
+                    "licensed software. A * stands for any text."},
                    HANSA_AT(backend.modules_kept), {ReasonCode::allows_list, {{"example", R"(["matlab", "vasp/6*"])"}}},
                    [](std::string_view text) {
                      std::string name(text);
