@@ -104,9 +104,11 @@ void Host::step(Now now, const StartFailed& event, Effects& out) {
 // that is known.
 static bool take_over_why(const MissingResults& told, Outcome& outcome) {
   auto missing = outcome.missing;
-  if (told.named.empty() || missing.named.empty()) return false;
-  if (missing.named.front().why.why() == told.named.front().why.why()) return false;
-  for (auto& each : missing.named) each.why = told.named.front().why;
+  if (told.named.empty()) return false;
+  for (auto& each : missing.named) {
+    if (each.why.coded->code != ReasonCode::file_not_made) each.why = told.named.front().why;
+  }
+  if (missing == outcome.missing) return false;
   replace_missing(outcome, missing);
   return true;
 }

@@ -117,6 +117,7 @@ bool learn_why_missing(JobRecord& record, const Finished& message, const SiteNam
   // Those that the host told come first, in its order. Behind them are those that got lost on the way.
   for (std::size_t i = 0; i < std::min(told.size(), missing.named.size()); ++i) {
     auto& known = missing.named[i];
+    if (known.why.coded->code == ReasonCode::file_not_made) continue;  // older hosts call those deleted too
     if (known.path == told[i].path && is_deleted(told[i]) && !is_deleted(known)) known.why = told[i].why;
   }
   if (missing == ended->outcome->missing) return false;

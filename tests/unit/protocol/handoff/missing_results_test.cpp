@@ -27,6 +27,27 @@ TEST_F(MissingAtHost, TheOriginLearnsThatMissingResultsAreGoneForGood) {
   EXPECT_TRUE(does_nothing(out));
 }
 
+TEST_F(MissingAtHost, AResultThatTheJobNeverMadeIsNotCalledDeleted) {
+  Outcome outcome;
+  outcome.missing.add({.path = "out", .why = ReasonCode::file_not_made});
+  finish(run, outcome);
+  hear(wujiang, FinishedAck{.run = run});
+  Outcome again;
+  again.missing.add({.path = "", .why = ReasonCode::file_no_room});
+  end(run, again);
+  EXPECT_TRUE(does_nothing(out));
+}
+
+TEST_F(MissingAtOrigin, AResultThatTheJobNeverMadeStaysSoWhenAnOlderHostCallsItDeleted) {
+  const auto id = delegated();
+  Outcome outcome;
+  outcome.missing.add({.path = "out", .why = ReasonCode::file_not_made});
+  hear(taihu, Finished{.run = run(id), .outcome = outcome});
+  outcome.missing.named[0].why = ReasonCode::file_no_room;
+  hear(taihu, Finished{.run = run(id), .outcome = outcome});
+  EXPECT_TRUE(out.persist.empty());
+}
+
 TEST_F(MissingAtOrigin, OutputsThatDidNotArriveWholeStayAtTheirHost) {
   const auto id = delegated();
   Outcome outcome;
