@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "hansa/types/centres.hpp"
 #include "hansa/types/job_rights.hpp"
 #include "messages/jobs.hpp"
 #include "protocol/controller/api/array_views.hpp"
@@ -69,7 +70,10 @@ Error JobLookup::why_no_task(const JobId& array, std::int32_t task) const {
 
 Error JobLookup::is_elsewhere(const JobName& name, const Reason& next) const {
   if (!peers_.knows(name.site)) {
-    if (const auto centre = centre_in_job_name(name.site); peers_.find(centre) != nullptr)
+    const auto centre = centre_in_job_name(name.site);
+    const auto* member = membership_.find(centre);
+    const bool is_centre = member == nullptr || has_centre_label(member->record->value.labels);  // or an outer peer
+    if (peers_.find(centre) != nullptr && is_centre)
       return not_found({ReasonCode::job_behind_centre, {{"job", text_of(name)}, {"site", centre.value}}});
     return not_found({ReasonCode::job_of_unknown_site, {{"job", text_of(name)}, {"site", name.site.value}}});
   }

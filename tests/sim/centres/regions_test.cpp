@@ -222,6 +222,10 @@ TEST_F(Regions, ACentresStatusCountsItsPassedRunsAndItSaysWhoKnowsWhyTheyWait) {
               [&](const ApiReply& reply) { answer = reply.error().text; });
   pass(seconds(1));
   EXPECT_TRUE(answer.contains("came through the centre centre-0a")) << answer;
+  centre.call(an_operator, WhyJob{{{passage.host.value + "-3fa9c1"}, 1}},
+              [&](const ApiReply& reply) { answer = reply.error().text; });
+  pass(seconds(1));
+  EXPECT_FALSE(answer.contains("came through")) << answer;
 }
 
 TEST_F(Regions, ACentreThatHasLostItsLinkIsNotCalledBusy) {
