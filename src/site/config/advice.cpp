@@ -42,8 +42,6 @@ std::vector<std::string> unwise_settings(const SiteConfig& config) {
           "http serves tokens and scripts unencrypted: set tls_certificate and tls_key");
   const auto of_backend = config.backend.traits().warnings;
   warnings.insert(warnings.end(), of_backend.begin(), of_backend.end());
-  warn_if(config.link.silence_max < 2 * config.link.heartbeat,
-          "link.silence_max_ms is less than twice link.heartbeat_ms: one late heartbeat closes a connection");
   warn_if(config.link.protocol_max < spoken_versions.newest,
           "link.protocol_max holds a newer protocol back: remove it when all sites are upgraded");
   warn_if(config.limits.chunk_store_bytes_max < config.limits.bundle_bytes_max,

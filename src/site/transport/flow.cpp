@@ -10,12 +10,13 @@ Flow::Message packed(std::vector<std::string> frames) {
 
 }  // namespace
 
-void Flow::begin(Run peer_run, Via via, Clock::time_point now) {
+void Flow::begin(Run peer_run, Via via, Heartbeat heartbeat, Clock::time_point now) {
   if (std::exchange(connection_.peer_run, peer_run) != peer_run) connection_.knows_pieces = false;
   connection_.via = via;
+  connection_.heartbeat = heartbeat;
   connection_.sent_at = now;
   owed_.sign_of_life = true;
-  watch_.heard();
+  restart_watches(now);
   window_.restart();
   for (auto& line : lines_) line.sent = 0;
 }
@@ -104,7 +105,7 @@ std::optional<std::string> Flow::hear(const Unpacked& message, std::size_t bytes
   if (message.receipt) window_.hear(*message.receipt, now);
   if (lane_ != Lane::control && (message.piece || !message.frames.empty())) charge_incoming(message, bytes, now);
   auto whole = message.piece ? assemble(*message.piece) : std::nullopt;
-  watch_.heard();
+  restart_watches(now);
   if (is_in_mid_transfer()) watch_.expect_answer(now);
   return whole;
 }
@@ -157,6 +158,13 @@ void Flow::doubt(Clock::time_point now) {
     owed_.sign_of_life = true;
 }
 
+void Flow::restart_watches(Clock::time_point now) {
+  watch_.heard();
+  idle_watch_ = SilenceWatch(connection_.heartbeat.timeout);
+  if (connection_.via == Via::dialled && connection_.knows_pieces)
+    idle_watch_.doubt(now + connection_.heartbeat.interval);
+}
+
 // Returns the time of the next keep-alive, which stops firewalls from dropping an idle control lane. A site that can
 // only dial out depends on that lane to learn that its other lanes are dead.
 Clock::time_point Flow::keep_alive_at() const {
@@ -172,15 +180,15 @@ SilenceWatch::Verdict Flow::tick(Clock::time_point now) {
     owed_.sign_of_life = true;
     connection_.sent_at = now;
   }
-  const auto verdict = watch_.tick(now);
+  const auto verdict = std::max(watch_.tick(now), idle_watch_.tick(now));
   if (verdict == SilenceWatch::Verdict::ping) ping(lane_);
   return verdict;
 }
 
 Clock::time_point Flow::deadline() const {
   if (!connection_.via) return never;
-  return std::min(
-      {watch_.deadline(), caps_.wake_at, keep_alive_at(), owed_.later.empty() ? never : owed_.later.front().due});
+  return std::min({watch_.deadline(), idle_watch_.deadline(), caps_.wake_at, keep_alive_at(),
+                   owed_.later.empty() ? never : owed_.later.front().due});
 }
 
 }  // namespace hansa::transport

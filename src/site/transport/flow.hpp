@@ -27,7 +27,7 @@ class Flow {
       : lane_(lane), peer_(std::move(peer)), outbox_(outbox), bandwidth_(bandwidth), watch_(silence_max) {}
 
   // Call this when the lane starts to use another connection.
-  void begin(Run peer_run, Via via, Clock::time_point now);
+  void begin(Run peer_run, Via via, Heartbeat heartbeat, Clock::time_point now);
   // The link is lost. Returns how many frames were dropped.
   std::size_t end();
 
@@ -43,7 +43,7 @@ class Flow {
   // Until this time a large transfer from the peer is under way, so unanswered requests for files may just be queued.
   Clock::time_point busy_until() const { return busy_until_; }
 
-  bool is_peer_silent() const { return watch_.is_ping_unanswered(); }
+  bool is_peer_silent() const { return watch_.is_ping_unanswered() || idle_watch_.is_ping_unanswered(); }
   SilenceWatch::Verdict tick(Clock::time_point now);
   Clock::time_point deadline() const;
 
@@ -67,6 +67,7 @@ class Flow {
   std::optional<std::string> assemble(const Piece& piece);
   void release_receipts(Clock::time_point now);
   bool is_in_mid_transfer() const;
+  void restart_watches(Clock::time_point now);
   Clock::time_point keep_alive_at() const;
 
   const Lane lane_;
@@ -74,6 +75,7 @@ class Flow {
   Outbox& outbox_;
   Bandwidth& bandwidth_;
   SilenceWatch watch_;
+  SilenceWatch idle_watch_{{}};  // for heartbeats, which may have more patience
   SendWindow window_;
   std::array<Line, haste_count> lines_;
   std::size_t turn_ = 0;
@@ -83,6 +85,7 @@ class Flow {
     Run peer_run = 0;
     Term peer_term = 0;
     bool knows_pieces = false;
+    Heartbeat heartbeat{};
     Clock::time_point heard_at{}, sent_at{};
   } connection_;
   struct Owed {

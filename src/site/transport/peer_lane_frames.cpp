@@ -75,7 +75,8 @@ void PeerLane::refuse(Via via) {
 }
 
 void PeerLane::begin_flow() {
-  if (const auto via = link_.in_use()) flow_.begin(link_.peer_run(), *via, Clock::now());
+  if (const auto via = link_.in_use())
+    flow_.begin(link_.peer_run(), *via, heartbeat_of(reactor_.timing, lane_), Clock::now());
   wake();
   if (lane_ != Lane::control) return;
   for (const Lane each : {Lane::bulk, Lane::stream}) doubt(each);  // what broke one connection may have broken all

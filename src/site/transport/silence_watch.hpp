@@ -1,4 +1,4 @@
-// SilenceWatch: detects a dead connection soon after a message is sent on it. An idle connection is not checked.
+// SilenceWatch: detects a dead connection soon after a message is sent on it, or from a given time on.
 // The caller passes the current time.
 //
 // TCP's own timeout covers only the path to the next proxy. So a peer that stays silent after a message is pinged.
@@ -8,9 +8,15 @@
 
 namespace hansa::transport {
 
+// How the side that dialled watches an idle connection.
+struct Heartbeat {
+  std::chrono::milliseconds interval;  // silence for so long brings a ping
+  std::chrono::milliseconds timeout;   // the limit of the watch that waits for its answer
+};
+
 class SilenceWatch {
  public:
-  enum class Verdict : std::uint8_t { none, ping, dead };
+  enum class Verdict : std::uint8_t { none, ping, dead };  // the gravest last
 
   explicit SilenceWatch(Clock::duration silence_max) : before_ping_(silence_max / 6) {}
 
@@ -22,8 +28,9 @@ class SilenceWatch {
     else
       extra_ += on_the_way;
   }
-  void doubt(Clock::time_point now) {
-    if (!has_pinged_) due_ = now;
+  // Pings at that time, unless the peer is heard before.
+  void doubt(Clock::time_point from) {
+    if (!has_pinged_) due_ = from;
   }
   void heard() {
     due_ = never;

@@ -38,11 +38,7 @@ void set_common(zmq::socket_t& socket, Lane lane, const CurveKeys& keys, const S
   socket.set(zmq::sockopt::affinity, io_thread_of(lane));
   socket.set(zmq::sockopt::maxmsgsize, static_cast<std::int64_t>(frame_bytes_max(lane) + envelope_bytes_max));
   socket.set(zmq::sockopt::handshake_ivl, in_ms(timing.handshake));
-  const auto heartbeat = heartbeat_of(timing, lane);
-  socket.set(zmq::sockopt::heartbeat_ivl, in_ms(heartbeat.interval));
-  socket.set(zmq::sockopt::heartbeat_timeout, in_ms(heartbeat.timeout));
-  socket.set(zmq::sockopt::heartbeat_ttl, in_ms(heartbeat.ttl));
-  socket.set(zmq::sockopt::tcp_maxrt, in_ms(heartbeat.timeout));  // makes each probe and message a heartbeat too
+  socket.set(zmq::sockopt::tcp_maxrt, in_ms(heartbeat_of(timing, lane).timeout));  // makes each message a heartbeat too
   socket.set(zmq::sockopt::curve_secretkey, bytes_of(keys.secret));
   socket.set(zmq::sockopt::curve_publickey, bytes_of(keys.own.bytes));
 }
@@ -50,21 +46,14 @@ void set_common(zmq::socket_t& socket, Lane lane, const CurveKeys& keys, const S
 }  // namespace
 
 Heartbeat heartbeat_of(const SocketTiming& timing, Lane lane) {
-  // The peer's libzmq keeps the TTL as 16 bits of milliseconds: a longer one wraps there and cuts a sound connection.
-  constexpr std::chrono::milliseconds ttl_max{65'500};
   const int slowness = lane == Lane::control ? 1 : 10;
-  const auto silence = slowness * timing.silence;
-  return {.interval = timing.rarer *
-                      std::min(slowness * timing.heartbeat, silence / 2),  // else the TTL ends before the next question
-          .timeout = silence,
-          .ttl = silence <= ttl_max && timing.rarer == 1 ? silence : std::chrono::milliseconds{0}};
+  return {.interval = timing.rarer * slowness * timing.heartbeat, .timeout = slowness * timing.silence};
 }
 
 zmq::socket_t make_router(zmq::context_t& context, Lane lane, const CurveKeys& keys, const SocketTiming& timing) {
   zmq::socket_t socket(context, zmq::socket_type::router);
-  auto listening = timing;
-  listening.rarer = 300;  // who dials watches the connection; this only clears away what it left behind
-  set_common(socket, lane, keys, listening);
+  set_common(socket, lane, keys, timing);
+  socket.set(zmq::sockopt::tcp_keepalive, 1);  // who dials watches the connection; this clears away what it left behind
   socket.set(zmq::sockopt::curve_server, 1);
   socket.set(zmq::sockopt::zap_domain, std::string("hansa"));
   socket.set(zmq::sockopt::router_mandatory, 1);

@@ -5,6 +5,9 @@
 // reconnects: its interval is longer than any of them is kept. (With IMMEDIATE, or an interval of -1, libzmq throws
 // away what came in before a connection broke and is not read yet.) Each lane has an I/O thread of its own: encrypting
 // a bulk frame takes milliseconds, which no probe should wait for.
+//
+// libzmq's own heartbeats stay off, and Flow sends them: libzmq aborts the process when one is due on a connection that
+// broke while its receive queue was full (https://github.com/zeromq/libzmq/issues/4364).
 #pragma once
 
 #include <array>
@@ -17,6 +20,7 @@
 #include <zmq.hpp>
 
 #include "hansa/ports/transport.hpp"
+#include "src/site/transport/silence_watch.hpp"
 
 namespace hansa::transport {
 
@@ -34,12 +38,6 @@ struct SocketTiming {
 
 inline constexpr int io_threads = 2;
 
-// How libzmq watches an idle connection of a lane.
-struct Heartbeat {
-  std::chrono::milliseconds interval;  // between questions
-  std::chrono::milliseconds timeout;   // after a question: silence for so long loses the connection
-  std::chrono::milliseconds ttl;       // the same, told to the peer for its own clock; 0: the peer uses its own value
-};
 Heartbeat heartbeat_of(const SocketTiming& timing, Lane lane);
 
 zmq::socket_t make_router(zmq::context_t& context, Lane lane, const CurveKeys& keys, const SocketTiming& timing);

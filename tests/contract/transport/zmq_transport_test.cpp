@@ -198,38 +198,44 @@ TEST_F(ZmqTransportTest, APeerThatIsSlowToReadCostsNoProcessorTime) {
   heard_by_b.let_go();
 }
 
-// libzmq's TTL wraps at 65,536 ms, which the bulk lane reaches with a tenth of that. Just above, a TTL of 64 ms is
-// left: less than the heartbeats here.
-TEST_F(ZmqTransportTest, IdleLinksStayUpHoweverLongTheSilenceThatTheyMayKeep) {
-  for (const auto silence_max : {6'560ms, 65'600ms}) {
-    const auto patient = [&](const TransportKeyPair& keys) {
-      auto options = quick(keys);
-      options.heartbeat_interval = silence_max < 10s ? 10ms : 100ms;
-      options.silence_max = silence_max;
-      return options;
-    };
-    Recorder heard, heard_by_b;
-    site_ = start(patient(site_keys_), heard);
-    TcpLine control(port_of(endpoint())), bulk(port_of(endpoint(Lane::bulk)));
-    auto dials = patient(b_keys_);
-    dials.listen = dials.bulk_listen = {};
-    const auto b = start(dials, heard_by_b);
-    set_peers({{.site = {"b"}, .key = b_keys_.public_key}});
-    b->set_peers({{.site = {"a"},
-                   .key = site_keys_.public_key,
-                   .endpoints = {control.endpoint()},
-                   .bulk_endpoints = {bulk.endpoint()}}});
-    ASSERT_TRUE(until([&] {
-      return heard.is_up({"b"}) && heard.is_up({"b"}, Lane::bulk) && heard_by_b.is_up({"a"}) &&
-             heard_by_b.is_up({"a"}, Lane::bulk);
-    }));
-    // Nothing but heartbeats passes now: a question and an answer from each side, again and again.
-    const auto control_before = control.passed(), bulk_before = bulk.passed();
-    ASSERT_TRUE(until([&] { return control.passed() >= control_before + 20 && bulk.passed() >= bulk_before + 4; }));
-    EXPECT_EQ(heard.count(Recorder::Entry::down), 0u) << silence_max.count();
-    EXPECT_EQ(heard_by_b.count(Recorder::Entry::down), 0u) << silence_max.count();
-    site_.reset();
+// With libzmq's own heartbeats, this aborts the process. The first one meets the closed connection, the second aborts.
+TEST_F(ZmqTransportTest, ASiteOutlivesAConnectionThatBreaksWhileItsReaderIsBehind) {
+  start_site();
+  Recorder heard_by_b;
+  const auto b = start(quick(b_keys_), heard_by_b);
+  b->set_peers({site_address()});
+  ASSERT_TRUE(until([&] { return heard_.is_up({"b"}) && heard_by_b.is_up({"a"}); }));
+  heard_by_b.hold_up();
+  while (site_->send({"b"}, Lane::control, std::string(60'000, '.'))) {
   }
+  site_.reset();
+  const auto five_heartbeats_later = std::chrono::steady_clock::now() + 5 * quick(b_keys_).heartbeat_interval;
+  until([&] { return std::chrono::steady_clock::now() > five_heartbeats_later; });
+  heard_by_b.let_go();
+  EXPECT_TRUE(until([&] { return !heard_by_b.is_up({"a"}); }));
+}
+
+TEST_F(ZmqTransportTest, IdleLinksStayUpWhileHeartbeatsAreAnsweredAndFallWhenTheyAreNot) {
+  start_site();
+  TcpLine control(port_of(endpoint())), bulk(port_of(endpoint(Lane::bulk)));
+  auto dials = quick(b_keys_);
+  dials.heartbeat_interval = 10ms;
+  dials.silence_max = 2s;
+  dials.listen = dials.bulk_listen = {};
+  Recorder heard_by_b;
+  const auto b = start(dials, heard_by_b);
+  b->set_peers({{.site = {"a"},
+                 .key = site_keys_.public_key,
+                 .endpoints = {control.endpoint()},
+                 .bulk_endpoints = {bulk.endpoint()}}});
+  ASSERT_TRUE(until([&] { return heard_by_b.is_up({"a"}) && heard_by_b.is_up({"a"}, Lane::bulk); }));
+  // Nothing but heartbeats passes now: a question and an answer, again and again.
+  const auto control_before = control.passed(), bulk_before = bulk.passed();
+  ASSERT_TRUE(until([&] { return control.passed() >= control_before + 20 && bulk.passed() >= bulk_before + 4; }));
+  EXPECT_EQ(heard_.count(Recorder::Entry::down), 0u);
+  EXPECT_EQ(heard_by_b.count(Recorder::Entry::down), 0u);
+  control.freeze();
+  EXPECT_TRUE(until([&] { return !heard_by_b.is_up({"a"}); }));
 }
 
 TEST_F(ZmqTransportTest, WhatIsSentAfterItsStopIsDropped) {

@@ -252,7 +252,7 @@ const BadInput bad_inputs[] = {
     {"PeerEndpoint", "site = 'taihu'\n[[peer]]\nname = 'huqiu'\nendpoints = ['tcp://*:3']",
      ":4: peer huqiu: 'tcp://*:3' is not an address to connect to: write the peer's own address"},
     {"ShortSilence", "site = 'taihu'\n[link]\nheartbeat_ms = 3000\nsilence_max_ms = 2000",
-     ": link.silence_max_ms must be greater than link.heartbeat_ms: otherwise every idle connection is closed"},
+     ": link.silence_max_ms must be greater than link.heartbeat_ms"},
 };
 INSTANTIATE_TEST_SUITE_P(Load, BadConfig, testing::ValuesIn(bad_inputs),
                          [](const auto& each) { return std::string(each.param.name); });

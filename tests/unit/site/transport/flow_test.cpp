@@ -8,6 +8,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
+constexpr Heartbeat hourly{.interval = 1h, .timeout = 6s};
+
 struct FlowEnd {
   explicit FlowEnd(Lane lane) : outbox({256, 16u << 20}, lane), flow(lane, {"peer"}, outbox, bandwidth, 6s) {
     outbox.open();
@@ -27,10 +29,10 @@ struct FlowEnd {
 };
 
 struct FlowPair {
-  explicit FlowPair(Lane which = Lane::bulk) : lane(which), near(which), far(which) {
+  explicit FlowPair(Lane which = Lane::bulk, Heartbeat heartbeat = hourly) : lane(which), near(which), far(which) {
     far.clock_ahead = 9h;
-    near.flow.begin(1, Via::dialled, now);
-    far.flow.begin(2, Via::accepted, now + far.clock_ahead);
+    near.flow.begin(1, Via::dialled, heartbeat, now);
+    far.flow.begin(2, Via::accepted, heartbeat, now + far.clock_ahead);
     run(2s);
   }
 
@@ -148,13 +150,44 @@ TEST(Flow, OnlyTheControlLaneIsKeptAliveAndOnlyByItsDialler) {
   EXPECT_EQ(bulk.far.messages, 1u);
 }
 
+TEST(Flow, TheDiallerPingsAnIdleConnectionAndGivesItUpAfterTheHeartbeatsTimeout) {
+  FlowPair link(Lane::stream, {.interval = 20s, .timeout = 60s});
+  link.run(80s);
+  EXPECT_EQ(link.far.messages, 1u + 4u);
+  link.is_cut = true;
+  link.run(65s);
+  EXPECT_FALSE(link.near.is_dead);
+  link.run(5s);
+  EXPECT_TRUE(link.near.is_dead);
+  EXPECT_FALSE(link.far.is_dead);
+}
+
+TEST(Flow, APeerThatIsHeardGetsNoHeartbeats) {
+  FlowPair link(Lane::control, {.interval = 3s, .timeout = 6s});
+  for (int round = 0; round < 20; ++round) {
+    link.near.outbox.push("question");
+    link.far.outbox.push("answer");
+    link.run(900ms);
+  }
+  EXPECT_EQ(link.far.messages, 1u + 20u);
+}
+
+TEST(Flow, AHeartbeatThatWaitsDoesNotDelayTheVerdictOnAConnectionInUse) {
+  FlowPair link(Lane::bulk, {.interval = 20s, .timeout = 60s});
+  link.is_cut = true;
+  link.run(20s);
+  link.near.outbox.push("is lost");
+  link.run(6'100ms);
+  EXPECT_TRUE(link.near.is_dead);
+}
+
 TEST(Flow, AFrameThatAnotherConnectionInterruptsArrivesOnce) {
   FlowPair link;
   link.near.outbox.push(std::string(4u << 20, 'x'));
   link.run(500ms);
   link.far.coming.clear();
   ++link.near.term;
-  link.near.flow.begin(1, Via::accepted, link.now);
+  link.near.flow.begin(1, Via::accepted, hourly, link.now);
   link.run(5s);
   EXPECT_EQ(link.far.frames, 1u);
 }
@@ -162,7 +195,7 @@ TEST(Flow, AFrameThatAnotherConnectionInterruptsArrivesOnce) {
 TEST(Flow, AnOlderPeerGetsNeitherPiecesNorPings) {
   FlowEnd end(Lane::bulk);
   const Clock::time_point now{1h};
-  end.flow.begin(1, Via::dialled, now);
+  end.flow.begin(1, Via::dialled, hourly, now);
   end.flow.ping(Lane::bulk);
   end.outbox.push("whole");
   EXPECT_EQ(end.flow.next(now).value().bytes, pack({}));
