@@ -155,7 +155,13 @@ Outcome prepare_missed(Context& context, const std::vector<std::string>& words, 
   const auto job = own_job_named_in(context.daemon, words);
   if (!job) return job.error();
   auto paths = files_missed_by(context.daemon, *job);
-  if (paths.empty()) return print(tr("{} has missed no file that exists here\n", text_of(*job, "id"))), 0;
+  if (paths.empty()) {
+    print(
+        tr("no host has reported that {} missed a file which exists here. Not every host can notice that; "
+           "to watch a run at this site, use: hansa prepare --run SCRIPT\n",
+           text_of(*job, "id")));
+    return 0;
+  }
   const auto project = enter_project_of(*job);
   if (!project) return project.error();
   const auto plan = plan_in_project(context.daemon, *project, *job, std::move(paths));
