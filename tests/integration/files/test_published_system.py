@@ -174,6 +174,15 @@ class Published(SystemRuns, unittest.TestCase):
         self.publish_again()
         self.assertEqual(self.at_host("module load mesh; mesh; cat /opt/apps/mesh/1/grid"), ["mesh/2 away", "fine"])
 
+    def test_the_list_says_when_no_site_gets_the_system_because_more_is_kept_back(self):
+        self.publish_again()
+        self.assertEqual(self.home.hansa("system", "list").stderr, "")
+        self.home.write_policy(POLICY.replace('keep = [', 'keep = ["/usr/local/free", '))
+        self.addCleanup(self.home.hansa, "reload")
+        self.addCleanup(self.home.write_policy, POLICY)
+        self.home.hansa("reload")
+        self.assertIn("so no site gets it", " ".join(self.home.hansa("system", "list").stderr.split()))
+
     def test_it_outlasts_a_restart_and_after_a_withdrawal_jobs_stay_as_before(self):
         self.home.stop()
         self.home.start().sees(self.sites.away, self.sites.plain, self.sites.rival)

@@ -32,7 +32,7 @@ Table problems_of(const nlohmann::json& status) {
   for (const auto& problem : list_of(status, "problems")) {
     const bool warning = flag_of(problem, "warning");
     const auto since = parse_utc(text_of(problem, "since"));
-    table.rows.push_back({Cell(since ? show_moment(*since) : "?"),
+    table.rows.push_back({Cell(since ? show_moment(*since) : "-"),
                           Cell(warning ? tr("warning") : tr("error"), warning ? Colour::waiting : Colour::bad),
                           text_of(problem, "text")});
   }

@@ -134,6 +134,11 @@ Outcome list_published_systems(Context& context, const Args& args) {
                           Cell::number(format_bytes(number_of(each, "bytes")))});
   }
   print(table.text(context.coloured));
+  const auto status = read_json(context.daemon, "/v1/status");
+  if (!status) return status.error();
+  for (const auto& problem : list_of(*status, "problems")) {
+    if (text_of(problem, "code") == "system_holds_kept") remark(text_of(problem, "text"));
+  }
   return 0;
 }
 
