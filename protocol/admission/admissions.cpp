@@ -94,8 +94,7 @@ Result<InvitationLine> Admissions::invite(const Now& now, const Invite& call, co
   const auto& right = own()->right;
   // Who may admit to one region means that one, unless another within it is named.
   const auto& region = call.region.empty() ? right.within : call.region;
-  if (!right.granted)
-    return refusal({ReasonCode::invite_not_granted, {{"site", self_.site.value}, {"region", region}}});
+  if (!right.granted) return refusal({ReasonCode::invite_not_granted, {{"site", self_.site.value}}});
   if (!within_region(region, right.within)) {
     return refusal({ReasonCode::invite_outside_region,
                     {{"site", self_.site.value}, {"region", region}, {"within", right.within}}});

@@ -48,12 +48,15 @@ FolderVerdict verdict_on(const JobRequest& request, const SiteName& origin) {
           .needs_met = home.options->needs_met};
 }
 
+std::string with_last_need(const std::string& need, const std::string& last) {
+  return need.empty() ? last : tr("{}, and {}", need, last);
+}
+
 std::string with_modules(const std::string& need, const std::vector<std::string>& modules) {
   if (modules.empty()) return need;
-  const auto before = need.empty() ? "" : need + ", ";
   if (std::ranges::count(modules, unknown_module) > 0)
-    return before + tr("loads modules that it does not name plainly");
-  return before + tr("loads modules that a host must announce ({})", list_of_names(modules));
+    return with_last_need(need, tr("loads modules that it does not name plainly"));
+  return with_last_need(need, tr("loads modules that a host must announce ({})", list_of_names(modules)));
 }
 
 std::string folder_remark(const FolderVerdict& verdict, const HomeTies& ties) {

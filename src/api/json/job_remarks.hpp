@@ -33,6 +33,8 @@ FolderVerdict verdict_on(const JobRequest& request, const SiteName& origin);
 
 // Appends the modules that the job loads to the text of a HomeTies::need.
 std::string with_modules(const std::string& need, const std::vector<std::string>& modules);
+// "calls perl, and loads …"
+std::string with_last_need(const std::string& need, const std::string& last);
 
 // Explains to the user where the job can run and why. Empty if the folder travels and the job needs nothing special.
 std::string folder_remark(const FolderVerdict& verdict, const HomeTies& ties);

@@ -68,7 +68,7 @@ void read_software_of(JobForm& form, bool are_modules_listed) {
 // `--travel always` also overrides a job's needs, so the message suggests it only for a job that has none.
 std::string need_without_request(const std::string& need, const ScriptNeeds& needs) {
   const std::string text = "does not ask to travel, which the operator requires";
-  if (!need.empty()) return need + ", and " + text;
+  if (!need.empty()) return with_last_need(need, text);
   return needs.home || !needs.paths.empty() ? text : text + " (to ask, add the line #HANSA --travel always)";
 }
 

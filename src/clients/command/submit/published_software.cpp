@@ -109,7 +109,7 @@ std::vector<Finding> PublishedSoftware::beyond(std::vector<Finding> findings) co
 
 std::string PublishedSoftware::with_modules(const std::string& need, const std::vector<std::string>& modules) const {
   if (modules.empty() || !has_all(modules)) return gateway::with_modules(need, modules);
-  return (need.empty() ? "" : need + ", ") + tr("needs the site's published system, or a host with the same modules");
+  return gateway::with_last_need(need, tr("needs the site's published system or a host with the same modules"));
 }
 
 bool PublishedSoftware::has_all(const std::vector<std::string>& modules) const {
