@@ -72,7 +72,7 @@ class EastWest(Story):
         for origin in ("taihu", "wujiang"):
             self.centres.wait_until_seen(self.sites[origin], regions, self.wait)
         self.narrator.say("Suzhou sees no western site, only sums:")
-        self.narrator.typed("hansa sites", "…\n" + self.sites["wujiang"].must("sites").split("\n\n")[1])
+        self.narrator.typed("hansa sites", "...\n" + self.sites["wujiang"].must("sites").split("\n\n")[1])
 
     def keep_work_east(self) -> Job:
         self.narrator.chapter("Each kind of work finds its place")
@@ -90,7 +90,8 @@ class EastWest(Story):
         return live
 
     def send_work_west(self) -> None:
-        self.narrator.say("Patient work has eight hours, and wants the cheapest place. Green work wants the cleanest power.")
+        self.narrator.say("Patient work has eight hours, and wants the cheapest place. Green work wants the cleanest power. "
+                          f"Suzhou's sites get every western offer from their centre, {EAST_CENTRE}.")
         for name, origin, words, host in (
                 ("patient", "taihu", (*A100, "--deadline", "8h"), "gansu"),
                 ("patient-npu", "taihu", ("--gpu", "ascend910b", "--gpus", "8", "--deadline", "8h"), "guizhou"),
@@ -125,12 +126,13 @@ class EastWest(Story):
         self.narrator.chapter("The bills add up")
         self.narrator.say("The offers were for each job's whole time limit, but a job pays only for the seconds that it ran. "
                           "These are its charges in CNY, with estimates of its energy and CO2:")
-        self.narrator.table([("JOB", "PAID TO", "REGION", "PRICE/UNIT-HOUR", "COST", "ENERGY (Wh)", "CO2 (g)", "CO2 (g/kWh)"),
+        self.narrator.table([("JOB", "PAID TO", "REGION", "PER UNIT-HOUR", "COST", "Wh", "g CO2", "g/kWh"),
                              *map(self.charge_row, self.jobs)])
         self.narrator.say(f"What each owner earned and owes, by {len(signed)} bills that both sides signed:")
         self.narrator.table(bills.balances(self, signed))
-        self.narrator.say(f"The bills come to {billed:.2f} CNY, each rounded to cents, for {booked:.4f} that the origins booked. "
-                          f"Each centre earned what it owes, plus its margin of {MARGIN:.0%}.")
+        self.narrator.say(f"The bills to the jobs' origins come to {billed:.2f} CNY, each rounded to cents, for {booked:.4f} "
+                          "that the origins booked. The other bills pass that money on: "
+                          f"each centre earned what it owes, plus its margin of {MARGIN:.0%}.")
 
     def charge_row(self, job: Job) -> tuple[str, ...]:
         charge, place = self.charges[job.id], place_of(self.rows(job)[0])
