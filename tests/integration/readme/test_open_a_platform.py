@@ -93,7 +93,7 @@ class Tutorial(unittest.TestCase):
             (self.folder / "nginx.conf").write_text(NGINX_CONFIG, encoding="utf-8")
             self.serve(self.https_port, NGINX, "-p", self.folder, "-c", "nginx.conf", "-e", "stderr")
         else:
-            self.assertRegex(command, "^apt install ")
+            self.assertRegex(command, "^apt update && apt install ")
 
     def type_commands(self, person, block):
         commands = "".join(re.findall(r"(?m)^\$ (.*\n)", block))
