@@ -121,7 +121,8 @@ void SiteActions::announce_begun_windows(Now now, Effects& out) {
 Status SiteActions::may_leave(const LeaveFederation& call) const {
   std::size_t guests = 0;
   std::size_t away = 0;
-  for (const auto& [key, run] : host_.runs()) guests += run.record.origin != self_ && Host::occupies(run);
+  for (const auto& [key, run] : host_.runs())
+    guests += run.record.origin != self_ && (Host::occupies(run) || run.collecting);
   for (const auto& [id, job] : origin_.jobs()) {
     const auto* host = host_of(job.record.state);
     const bool over = std::holds_alternative<Ended>(job.record.state);

@@ -83,6 +83,18 @@ TEST_F(MissingLinks, AHostDoesNotLeaveWithResultsThatItCannotDeliver) {
   EXPECT_TRUE(ask(away(), root, TrustCall{LeaveFederation{}}).ok());
 }
 
+TEST_F(MissingLinks, AHostDoesNotLeaveWhileItStoresTheResultsOfAGuest) {
+  away_options.equip = [](ControllerParts& parts) { parts.admits_sites = true; };
+  found(3);
+  ASSERT_TRUE(ask(away(), root, TrustCall{CreateFederation{"east"}}).ok());
+  submit(job_at("away"));
+  pass(3s);
+  away().transfers().full = true;
+  cut({away().name()});
+  pass(60s);
+  EXPECT_EQ(refusal_in(ask(away(), root, TrustCall{LeaveFederation{}})), "jobs_under_way");
+}
+
 TEST_F(MissingLinks, WhatWasWrittenForHoldersThatWereCutOffReturnsFromTheirSuccessors) {
   found(5);
   cut(holders());
