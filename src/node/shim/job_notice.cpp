@@ -4,7 +4,9 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdlib>
+#include <filesystem>
 #include <iterator>
 #include <string>
 
@@ -35,9 +37,17 @@ bool has_handler(pid_t pid, int signal) {
   return is_in_signal_set("\nSigCgt:", pid, signal);
 }
 
+bool is_shell(pid_t pid) {
+  constexpr std::array shells{"sh", "bash", "dash", "ksh", "zsh", "busybox"};
+  std::error_code error;
+  const auto program = std::filesystem::read_symlink("/proc/" + std::to_string(pid) + "/exe", error);
+  return std::ranges::contains(shells, program.filename().native());
+}
+
+// A program that blocks the signal may read it by other means. A shell blocks it only while it starts a command.
 bool would_die_of(pid_t pid, int signal) {
   return !has_handler(pid, signal) && !is_in_signal_set("\nSigIgn:", pid, signal) &&
-         !is_in_signal_set("\nSigBlk:", pid, signal);
+         (!is_in_signal_set("\nSigBlk:", pid, signal) || is_shell(pid));
 }
 
 bool would_cut_a_save(const std::vector<ProcessIdentity>& processes, const RunSpec& spec) {

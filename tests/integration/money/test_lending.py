@@ -77,7 +77,12 @@ sh -c 'trap "sleep 1; date >state/saved; exit" TERM; echo training; while :; do 
         script = """case $HANSA_CHECKPOINT_FROM in
 "") seq 1000 >state/a; echo first; sleep 600;;
 *run=1*) [ -e state/torn ] && exit 1
-  if [ ${HANSA_RUN##*[!0-9]} = 2 ]; then echo second; while :; do echo 1 | tee state/torn >state/a; sleep 0.1; done; fi
+  if [ ${HANSA_RUN##*[!0-9]} = 2 ]; then
+    # On a busy machine, a shell that starts a command may be caught with the signal blocked. This one always is.
+    env --block-signal=TERM sh -c 'until [ -e state/torn ]; do :; done; echo second
+      while read _ _ _ parent _ </proc/self/stat && [ $parent = $PPID ]; do :; done' &
+    while :; do echo 1 | tee state/torn >state/a; sleep 0.1; done
+  fi
   sh -c 'trap "" TERM; echo third; until [ -e $HANSA_NOTICE ]; do sleep 0.1; done; echo short >state/a'; true;;
 *) cat state/a;;
 esac"""
