@@ -135,7 +135,7 @@ Outcome list_published_systems(Context& context, const Args& args) {
   }
   print(table.text(context.coloured));
   const auto status = read_json(context.daemon, "/v1/status");
-  if (!status) return status.error();
+  if (!status) return 0;  // the list is complete without the warning
   for (const auto& problem : list_of(*status, "problems")) {
     if (text_of(problem, "code") == "system_holds_kept") remark(text_of(problem, "text"));
   }
