@@ -97,7 +97,7 @@ class EastWest(Told):
 
     def test_each_wish_finds_its_place_and_the_bills_add_up(self):
         self.assert_in_order("urgent taihu taihu", "data-heavy wujiang taihu", "patient taihu cn/west/gansu",
-                             "green wujiang cn/west/sichuan jiangsu is the greenest", "Each centre earned what it owes")
+                             "green wujiang cn/west/sichuan jiangsu is the greenest", "each centre earned what it owes")
 
     def test_events_are_listed_on_request(self):
         self.assertIn("taihu-2 ─► jiangsu", EVENT.findall(self.printed))
