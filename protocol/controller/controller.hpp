@@ -344,6 +344,7 @@ class Controller final {
   };
   std::optional<Leaving> leaving_;
   Status may_leave(Now now, const LeaveFederation& call) const;
+  Status has_delivered_results(const LeaveFederation& call) const;
   void cancel_guests_to_leave(Now now, const Caller& caller, const std::string& reason, Effects& out);
   bool has_reported_guests(Duration waited) const;
   void close_accounts(Now now, Leaving& leaving, Effects& out);

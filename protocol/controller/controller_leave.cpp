@@ -46,16 +46,27 @@ Status Controller::may_leave(Now now, const LeaveFederation& call) const {
     if (billing_->rentals.has_peer(rental) && !has_agreed_end(rental.contract))
       return refusal({ReasonCode::rental_under_way, {{"rental", rental.name()}}});
   }
+  if (auto delivered = has_delivered_results(call); !delivered) return delivered;
+  return site_actions_.may_leave(call);
+}
+
+// An origin that is down does not hold the site back, since it may never return.
+Status Controller::has_delivered_results(const LeaveFederation& call) const {
   const bool is_renamed = trust_.service.lost_standing().code == ReasonCode::own_name_differs;
   for (const auto& [key, run] : host_.runs()) {
     const auto& record = run.record;
     const bool is_owed = record.state == RunState::finished && (!record.answered || record.outputs_kept);
-    const bool is_cut_by_name =
-        is_renamed && record.origin != options_.site && membership_.reach(record.origin) != Reach::own_link;
-    if (is_owed && (is_cut_by_name || membership_.missing_link(record.origin)))
+    if (!is_owed || record.origin == options_.site) continue;
+    const bool is_linked = membership_.reach(record.origin) == Reach::own_link;
+    if ((is_renamed && !is_linked) || membership_.missing_link(record.origin))
       return refusal({ReasonCode::results_lack_link, {{"site", record.origin.value}}});
+    const bool leave_waits_for_it = call.cancels_guests && record.outcome->state == FinalState::cancelled;
+    if (is_linked && record.outputs_kept && !record.forgotten && !leave_waits_for_it) {
+      return refusal({ReasonCode::results_not_fetched,
+                      {{"job", format_job(record.origin, key.job)}, {"site", record.origin.value}}});
+    }
   }
-  return site_actions_.may_leave(call);
+  return success();
 }
 
 void Controller::begin_to_leave(Now now, Ticket ticket, const Caller& caller, const LeaveFederation& call,

@@ -124,9 +124,9 @@ Status SiteActions::may_leave(const LeaveFederation& call) const {
   for (const auto& [key, run] : host_.runs())
     guests += run.record.origin != self_ && (Host::occupies(run) || run.collecting);
   for (const auto& [id, job] : origin_.jobs()) {
-    const auto* host = host_of(job.record.state);
-    const bool over = std::holds_alternative<Ended>(job.record.state);
-    away += !over && host && *host != self_ ? 1u : 0u;
+    const auto* ended = std::get_if<Ended>(&job.record.state);
+    const auto* host = ended != nullptr && !ended->outputs_home ? &ended->host : host_of(job.record.state);
+    away += host && *host != self_ ? 1u : 0u;
   }
   if (call.at_once || (away == 0 && (guests == 0 || call.cancels_guests))) return success();
   return refusal({ReasonCode::jobs_under_way, {{"guests", guests}, {"away", away}}});

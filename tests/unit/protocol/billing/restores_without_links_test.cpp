@@ -95,6 +95,21 @@ TEST_F(MissingLinks, AHostDoesNotLeaveWhileItStoresTheResultsOfAGuest) {
   EXPECT_EQ(refusal_in(ask(away(), root, TrustCall{LeaveFederation{}})), "jobs_under_way");
 }
 
+TEST_F(MissingLinks, NeitherSiteLeavesWhileResultsTravelFromOneToTheOther) {
+  home_options.equip = away_options.equip = [](ControllerParts& parts) { parts.admits_sites = true; };
+  found(3);
+  ASSERT_TRUE(ask(home(), root, TrustCall{CreateFederation{"west"}}).ok());
+  ASSERT_TRUE(ask(away(), root, TrustCall{CreateFederation{"east"}}).ok());
+  for (int job = 0; job < 20; ++job) submit(job_at("away"));  // only some simulated jobs have results
+  home().transfers().full = true;
+  pass(10min);
+  EXPECT_EQ(refusal_in(ask(away(), root, TrustCall{LeaveFederation{}})), "results_not_fetched");
+  EXPECT_EQ(refusal_in(ask(home(), root, TrustCall{LeaveFederation{}})), "jobs_under_way");
+  home().transfers().full = false;
+  pass(120s);
+  EXPECT_TRUE(ask(away(), root, TrustCall{LeaveFederation{}}).ok());
+}
+
 TEST_F(MissingLinks, WhatWasWrittenForHoldersThatWereCutOffReturnsFromTheirSuccessors) {
   found(5);
   cut(holders());
