@@ -41,7 +41,7 @@ export default {
   ],
   noTemplates: [
     "This site has no templates. To offer some, name a catalogue in platform.templates of hansad.toml.",
-    "本站点还没有任务模板。如需提供，请在 hansad.toml 的 platform.templates 中指定模板文件。",
+    "本站还没有任务模板。如需提供，请在 hansad.toml 的 platform.templates 中指定模板文件。",
   ],
   templateGone: ["This site does not offer that template. Choose another.", "该任务模板不存在或已下架，请另选一个。"],
   pleaseChoose: ["Choose…", "请选择"],
