@@ -20,6 +20,7 @@ namespace {
 constexpr Duration origin_connects_within = std::chrono::seconds(15);
 constexpr Duration guests_reported_within = std::chrono::minutes(1);
 constexpr Duration last_bills_within = std::chrono::seconds(5);
+constexpr Duration farewell_checked_every = std::chrono::milliseconds(500);
 
 // The signatures of both sites are enough, because the host closes no rental that is in its last day anyway.
 bool has_agreed_end(const RentalContract& contract) {
@@ -71,7 +72,7 @@ Status Controller::has_delivered_results(const LeaveFederation& call) const {
 
 void Controller::begin_to_leave(Now now, Ticket ticket, const Caller& caller, const LeaveFederation& call,
                                 Effects& out) {
-  if (leaving_) return leaving_->tickets.push_back(ticket);
+  if (leaving_ && !leaving_->tickets.empty()) return leaving_->tickets.push_back(ticket);
   if (auto allowed = may_leave(now, call); !allowed) return reply(out, ticket, allowed.error());
   site_actions_.wind_down(now, out);
   leaving_ = {.tickets = {ticket},
@@ -131,9 +132,18 @@ void Controller::close_accounts(Now now, Leaving& leaving, Effects& out) {
 }
 
 // Leaves once all peers are settled, or after a timeout. A silent peer can import its bills from files later.
+//
+// After the calls are answered, the links stay up for a moment, so that the members hear of the leave. The site stays
+// closed until those links are gone: a job that crossed one now could never report its end.
 void Controller::leave_once_settled(Now now, Effects& out) {
   if (!leaving_) return;
   auto& leaving = *leaving_;
+  if (leaving.tickets.empty()) {
+    if (now.instant >= leaving.until) leaving.until = now.instant + farewell_checked_every;
+    if (!trust_.admissions->in_federation() && !trust_.admissions->admitted().empty()) return;
+    site_actions_.open_again();
+    return leaving_.reset();
+  }
   if (leaving.awaits_guests) {
     if (now.instant >= leaving.until) leaving.until = leaving.began + guests_reported_within;
     if (!has_reported_guests(now.instant - leaving.began)) return;
@@ -145,8 +155,8 @@ void Controller::leave_once_settled(Now now, Effects& out) {
   billing::waive_lost_days(now, *billing_, out);
   const auto answer = trust_.service.call(now, LeaveFederation{}, out);
   for (const auto& ticket : leaving.tickets) reply(out, ticket, answer);
-  site_actions_.open_again();
-  leaving_.reset();
+  leaving.tickets.clear();
+  leaving.until = now.instant;
 }
 
 }  // namespace hansa

@@ -87,6 +87,19 @@ class Joining(unittest.TestCase):
         must(taihu, "join", line_of(wujiang))
         all_connected(wujiang, taihu)
 
+    def test_no_job_crosses_a_link_that_stays_up_for_the_news_of_a_leave(self):
+        wujiang = self.world.found("wujiang")
+        taihu = self.world.join("taihu", wujiang)
+        wujiang.sees(taihu)
+        taihu.sees(wujiang)
+        jobs = {origin: origin.submit("--hold", "--sites", host, "--wrap", "sleep 600")
+                for origin, host in ((wujiang, "taihu"), (taihu, "wujiang"))}
+        must(taihu, "leave")
+        for origin, job in jobs.items():
+            must(origin, "release", job)
+        wait_until(lambda: "taihu" not in connected(wujiang), "the door is closed")
+        self.assertEqual([origin.state(job) for origin, job in jobs.items()], ["PENDING", "PENDING"])
+
     def test_a_ban_cuts_at_once_and_lifting_it_opens_again(self):
         wujiang = self.world.found("wujiang")
         taihu = self.world.join("taihu", wujiang)
