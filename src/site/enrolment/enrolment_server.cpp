@@ -135,7 +135,7 @@ Status EnrolmentServer::open(const std::string& endpoint, const FederationId& fe
   const auto until = SteadyClock::now() + std::min<Duration>(open_for, std::chrono::hours(24 * 400));
   {
     const std::lock_guard lock(p.mutex);
-    if (p.thread.joinable() && SteadyClock::now() < p.open_until) {
+    if (p.thread.joinable() && SteadyClock::now() < p.open_until && p.greeting == enrolment::greeting(federation)) {
       p.open_until = std::max(p.open_until, until);
       return success();
     }

@@ -100,6 +100,13 @@ class Joining(unittest.TestCase):
         wait_until(lambda: "taihu" not in connected(wujiang), "the door is closed")
         self.assertEqual([origin.state(job) for origin, job in jobs.items()], ["PENDING", "PENDING"])
 
+    def test_an_unused_invitation_to_a_former_federation_keeps_nobody_out_of_the_next(self):
+        wujiang = self.world.found("wujiang")
+        line_of(wujiang)
+        must(wujiang, "leave")
+        must(wujiang, "federation", "create", "next")
+        all_connected(wujiang, self.world.join("taihu", wujiang))
+
     def test_a_ban_cuts_at_once_and_lifting_it_opens_again(self):
         wujiang = self.world.found("wujiang")
         taihu = self.world.join("taihu", wujiang)
