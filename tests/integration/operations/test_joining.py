@@ -107,6 +107,17 @@ class Joining(unittest.TestCase):
         must(wujiang, "federation", "create", "next")
         all_connected(wujiang, self.world.join("taihu", wujiang))
 
+    def test_a_site_with_a_new_key_gets_its_name_back_as_the_refusal_advises(self):
+        wujiang = self.world.found("wujiang")
+        self.world.join("taihu", wujiang).kill()
+        elsewhere = Strangers()
+        self.addCleanup(elsewhere.close)
+        again = elsewhere.start("taihu")
+        self.assertIn("hansa evict SITE --withdraw", again.hansa("join", line_of(wujiang)).stderr)
+        must(wujiang, "evict", "taihu", "--withdraw")
+        must(again, "join", line_of(wujiang))
+        all_connected(wujiang, again)
+
     def test_a_ban_cuts_at_once_and_lifting_it_opens_again(self):
         wujiang = self.world.found("wujiang")
         taihu = self.world.join("taihu", wujiang)
