@@ -7,6 +7,7 @@
 #include "messages/cluster.hpp"
 #include "messages/config.hpp"
 #include "messages/copies.hpp"
+#include "messages/federation.hpp"
 #include "messages/gateway.hpp"
 #include "messages/joining.hpp"
 #include "messages/link_causes.hpp"
@@ -66,7 +67,7 @@ void get_page(const RouteContext& context, HttpRequest request, const PathArgume
 static bool is_rare_on_page(ReasonId code) {
   const auto areas = {allowed_messages, config_messages,  joining_messages, link_causes_messages,
                       copies_messages,  restore_messages, policy_messages,  site_files_messages,
-                      centres_messages, cluster_messages, notes_messages};
+                      centres_messages, cluster_messages, notes_messages,   federation_messages};
   return std::ranges::any_of(areas, [&](const MessageArea& area) {
     return code >= area.first && static_cast<std::size_t>(code) < static_cast<std::size_t>(area.first) + area.count;
   });
