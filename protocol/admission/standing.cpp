@@ -34,12 +34,19 @@ class Reckoning {
  private:
   // --- Certificates that count ---------------------------------------------------------------------------------------
 
+  // Clocks may differ, so a certificate can seem to rest on a later one that in truth rests on it. What failed while
+  // this one was still undecided is therefore looked at again, if this one turns out to count.
   bool counts(const StatementId& admission) {
     const auto known = counts_.find(admission);
     if (known != counts_.end()) return known->second;
     counts_[admission] = false;  // nothing vouches for itself, by whatever way round
-    return counts_[admission] =
-               book_.certificate(admission).identity == book_.signer_of(admission) || is_vouched(admission);
+    const auto failed_before = failed_.size();
+    if (book_.certificate(admission).identity != book_.signer_of(admission) && !is_vouched(admission)) {
+      failed_.push_back(admission);
+      return false;
+    }
+    for (; failed_.size() > failed_before; failed_.pop_back()) counts_.erase(failed_.back());
+    return counts_[admission] = true;
   }
 
   // By the newest certificate that its signer held when it signed.
@@ -174,6 +181,7 @@ class Reckoning {
       open.erase(first->first);
       evicted_.emplace(first->first.first, std::move(first->second));
       counts_.clear();
+      failed_.clear();
     }
   }
 
@@ -286,6 +294,7 @@ class Reckoning {
   WallTime now_;
   std::vector<IdentityKey> keys_;
   std::map<StatementId, bool> counts_;
+  std::vector<StatementId> failed_;  // the certificates that were found not to count, in that order
   std::multimap<IdentityKey, Eviction> evicted_;  // of each site in the order of time
 };
 

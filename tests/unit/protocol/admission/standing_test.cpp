@@ -117,6 +117,24 @@ TEST(Standing, WhoLeftMayComeBack) {
   EXPECT_TRUE(town.admits("taihu", "wujiang"));
 }
 
+// Within the clocks' allowance, each of the two new certificates seems to rest on the other. The names vary the keys,
+// and so the order in which the certificates are looked at.
+TEST(Standing, AFounderThatLeftMayComeBackAtOnceThroughASiteThatItAdmitted) {
+  for (const std::string founder : {"wujiang", "kunshan", "changshu", "taicang", "gusu", "huqiu"}) {
+    Town town;
+    town.found(founder);
+    town.elapse(std::chrono::seconds(1));
+    town.join_as_sponsor("taihu", founder);
+    town.elapse(std::chrono::seconds(1));
+    ASSERT_TRUE(town.leave(founder));
+    town.settle();
+    town.elapse(std::chrono::seconds(1));
+    town.join(founder, "taihu");
+    EXPECT_EQ(town.seen("taihu", founder), "member") << founder;
+    EXPECT_TRUE(town.admits(founder, "taihu")) << founder;
+  }
+}
+
 TEST(Standing, ASponsorMayTakeBackWhatItGave) {
   Town town;
   town.found("wujiang");
