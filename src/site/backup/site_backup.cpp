@@ -106,6 +106,8 @@ class Restore {
   }
 
   Status refuse_existing(const SiteConfig& config) const {
+    if (is_taken(config.state) && !is_taken(config.folder + "/" + config_name))
+      return refusal({ReasonCode::state_without_site, {{"folder", config.folder}, {"path", config.state}}});
     auto paths = std::vector{config.state};
     for (const auto& file : files_of(config)) paths.push_back(file.path);
     const auto taken = std::find_if(paths.begin(), paths.end(), is_taken);

@@ -151,12 +151,14 @@ bool holds_something(const fs::path& path) {
 }
 
 Status refuse_existing(const SiteConfig& config) {
-  for (const auto& path : {config.folder + "/hansad.toml", config.policy, config.keys.identity, config.keys.transport,
-                           config.api_token, config.state}) {
+  for (const auto& path :
+       {config.folder + "/hansad.toml", config.policy, config.keys.identity, config.keys.transport, config.api_token}) {
     if (holds_something(path)) {
       return refusal({ReasonCode::site_exists, {{"folder", config.folder}, {"path", path}}});
     }
   }
+  if (holds_something(config.state))
+    return refusal({ReasonCode::state_without_site, {{"folder", config.folder}, {"path", config.state}}});
   return success();
 }
 

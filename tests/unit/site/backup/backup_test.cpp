@@ -146,6 +146,16 @@ TEST_F(SiteBackup, HoldsNothingThatCameLater) {
   EXPECT_EQ(open(other)->load()->jobs.size(), 1u);
 }
 
+TEST_F(SiteBackup, IsRestoredOnceTheStateThatOutlivedItsConfigurationIsMovedAway) {
+  back_up();
+  fs::create_directories(other + "/state/runs");
+  const auto refused = restore_site(file, other);
+  ASSERT_FALSE(refused.ok());
+  EXPECT_THAT(refused.error().text, HasSubstr("configuration and keys are not in " + other));
+  fs::rename(other + "/state", other + "/old-state");
+  EXPECT_TRUE(restore_site(file, other).ok());
+}
+
 TEST_F(SiteBackup, IsNeverWrittenOverAFileNorASiteOverAnother) {
   back_up();
   const auto before = content(file);

@@ -93,6 +93,15 @@ TEST_F(InitSite, ASiteThatIsThereIsLeftAsItIs) {
   EXPECT_EQ(*load_keys(load_config(path("sites/taihu/hansad.toml"))->keys), *before);
 }
 
+TEST_F(InitSite, AStateThatHasLostItsConfigurationIsNamedAndLeftAsItIs) {
+  std::filesystem::create_directories(path("sites/taihu/state/runs"));
+  const auto made = init_site(taihu());
+  ASSERT_FALSE(made.ok());
+  EXPECT_THAT(made.error().text, HasSubstr("configuration and keys are not in"));
+  std::filesystem::rename(path("sites/taihu/state"), path("old-state"));
+  EXPECT_TRUE(init_site(taihu()).ok());
+}
+
 TEST_F(InitSite, WithoutAPoolTheSiteIsThisMachine) {
   auto options = taihu();
   options.pools.clear();
