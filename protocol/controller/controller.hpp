@@ -336,11 +336,14 @@ class Controller final {
 
   // A leave that was accepted. Nothing refuses it any more.
   struct Leaving {
+    // What it waits for: the ends of cancelled guests, the last bills, and after the leave the end of its links.
+    enum class Phase : std::uint8_t { guests, bills, farewell };
+
+    Phase phase = Phase::guests;
     std::vector<Ticket> tickets;  // of all calls that wait for it
     Caller caller;
     Instant began;
-    Instant until;               // when it goes on, even if what it waits for has not happened
-    bool awaits_guests = false;  // the ends of cancelled guests; afterwards it waits for the last bills
+    Instant until;  // when it goes on, even if what it waits for has not happened
   };
   std::optional<Leaving> leaving_;
   Status may_leave(Now now, const LeaveFederation& call) const;

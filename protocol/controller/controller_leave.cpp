@@ -72,14 +72,11 @@ Status Controller::has_delivered_results(const LeaveFederation& call) const {
 
 void Controller::begin_to_leave(Now now, Ticket ticket, const Caller& caller, const LeaveFederation& call,
                                 Effects& out) {
-  if (leaving_ && !leaving_->tickets.empty()) return leaving_->tickets.push_back(ticket);
+  if (leaving_ && leaving_->phase != Leaving::Phase::farewell) return leaving_->tickets.push_back(ticket);
   if (auto allowed = may_leave(now, call); !allowed) return reply(out, ticket, allowed.error());
   site_actions_.wind_down(now, out);
-  leaving_ = {.tickets = {ticket},
-              .caller = caller,
-              .began = now.instant,
-              .until = now.instant + origin_connects_within,
-              .awaits_guests = call.cancels_guests};
+  leaving_ = {
+      .tickets = {ticket}, .caller = caller, .began = now.instant, .until = now.instant + origin_connects_within};
   if (!call.cancels_guests) return close_accounts(now, *leaving_, out);
   cancel_guests_to_leave(now, caller, call.reason, out);
 }
@@ -127,7 +124,7 @@ void Controller::close_accounts(Now now, Leaving& leaving, Effects& out) {
     billing::close_last_bills(now, *billing_, peer, out);
     billing_->sync.ask_for_last_bills(now, peer);
   }
-  leaving.awaits_guests = false;
+  leaving.phase = Leaving::Phase::bills;
   leaving.until = now.instant + last_bills_within;
 }
 
@@ -138,13 +135,13 @@ void Controller::close_accounts(Now now, Leaving& leaving, Effects& out) {
 void Controller::leave_once_settled(Now now, Effects& out) {
   if (!leaving_) return;
   auto& leaving = *leaving_;
-  if (leaving.tickets.empty()) {
+  if (leaving.phase == Leaving::Phase::farewell) {
     if (now.instant >= leaving.until) leaving.until = now.instant + farewell_checked_every;
     if (!trust_.admissions->in_federation() && !trust_.admissions->admitted().empty()) return;
     site_actions_.open_again();
     return leaving_.reset();
   }
-  if (leaving.awaits_guests) {
+  if (leaving.phase == Leaving::Phase::guests) {
     if (now.instant >= leaving.until) leaving.until = leaving.began + guests_reported_within;
     if (!has_reported_guests(now.instant - leaving.began)) return;
     close_accounts(now, leaving, out);
@@ -155,7 +152,7 @@ void Controller::leave_once_settled(Now now, Effects& out) {
   billing::waive_lost_days(now, *billing_, out);
   const auto answer = trust_.service.call(now, LeaveFederation{}, out);
   for (const auto& ticket : leaving.tickets) reply(out, ticket, answer);
-  leaving.tickets.clear();
+  leaving.phase = Leaving::Phase::farewell;
   leaving.until = now.instant;
 }
 
