@@ -15,10 +15,6 @@ void name_cancelled(const nlohmann::json& guests) {
   print(tr("guests cancelled: {}", std::to_string(guests.size())) + "\n" + guests_text(guests));
 }
 
-void complain_of_unreported() {
-  complain(tr("some ends or results have not reached their origin; it gets them when the sites connect again"));
-}
-
 Status cancel_and_name(Daemon& daemon, const Args& args, const nlohmann::json& guests) {
   auto done = cancel_guests(daemon, guests, args.last("reason").value_or(""));
   if (done) name_cancelled(guests);
@@ -67,7 +63,8 @@ Status before_closing(Daemon& daemon, const Args& args, const std::string& origi
   add_unreported(daemon, origin, *guests);
   // Wait for charges too: the origin may still lack those of guests that ended while it was banned.
   const bool is_told = wait_until_reported(daemon, *guests) && (origin.empty() || wait_until_charged(daemon, origin));
-  if (!is_told && !warn_of_absent(daemon, origins_of(*guests))) complain_of_unreported();
+  if (!is_told && !warn_of_absent(daemon, origins_of(*guests)))
+    complain(tr("some ends or results have not reached their origin; it gets them when the sites connect again"));
   return success();
 }
 
@@ -128,7 +125,8 @@ Status leave_federation(Daemon& daemon, const Args& args) {
   if (!running.empty()) name_cancelled(running);
   auto unreported = nlohmann::json::array();
   if (cancels) add_unreported(daemon, "", unreported);
-  if (!unreported.empty()) complain_of_unreported();
+  if (!unreported.empty())
+    complain(tr("some ends or results have not reached their origin; it gets them only if this site joins again"));
   return success();
 }
 
