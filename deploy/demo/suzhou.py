@@ -137,7 +137,7 @@ class Suzhou(Story):
         for job in jobs:
             self.verify(job)
         self.narrator.table(table_of(self, jobs))
-        self.narrator.say(f"An offer of the centre {EAST_CENTRE} stands for a site in Gansu, whose name the centres hide.")
+        self.narrator.say(f"An offer of the centre {EAST_CENTRE} stands for the site in Gansu. Suzhou's sites see no name behind it.")
         self.wait(READY_S, lambda: not any(self.sees_victim()), f"all sites to miss {FOUNDER}")
         self.restart(victim, first_run)
         return jobs
