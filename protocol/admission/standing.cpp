@@ -294,7 +294,7 @@ class Reckoning {
   WallTime now_;
   std::vector<IdentityKey> keys_;
   std::map<StatementId, bool> counts_;
-  std::vector<StatementId> failed_;  // the certificates that were found not to count, in that order
+  std::vector<StatementId> failed_;               // the certificates that were found not to count, in that order
   std::multimap<IdentityKey, Eviction> evicted_;  // of each site in the order of time
 };
 
