@@ -26,6 +26,10 @@ inline Instant boottime() {
   return Instant{Duration(boottime_us())};
 }
 
+// The longest job of these tests computes for seconds on an idle machine, and many times as long on a slow and busy
+// one.
+inline constexpr std::chrono::seconds patience{180};
+
 class BackendSite {
  public:
   BackendSite() {

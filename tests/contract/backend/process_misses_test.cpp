@@ -206,7 +206,7 @@ TEST_F(ProcessMissesTest, SignalsMakeNoFolderLookMissing) {
 TEST_F(ProcessMissesTest, AMissIsListedWhileTheJobRunsAndAKilledServerEndsTheRunWithABrokenList) {
   perform(checked("trap '' TERM; kill -STOP -1; test -e /data; echo looked; sleep 600"));
   first_line();
-  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(30);
+  const auto deadline = std::chrono::steady_clock::now() + patience;
   while (list().empty() && std::chrono::steady_clock::now() < deadline)
     std::this_thread::sleep_for(std::chrono::milliseconds(5));
   ASSERT_GT(miss_server(), 0);

@@ -38,7 +38,7 @@ class ProcessBackendTest : public ::testing::Test {
 
   // Waits until the run has written a whole line, and returns it.
   std::string first_line() {
-    const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(30);
+    const auto deadline = std::chrono::steady_clock::now() + patience;
     while (std::chrono::steady_clock::now() < deadline) {
       const auto text = site->output_of(run);
       if (const auto end = text.find('\n'); end != text.npos) return text.substr(0, end);

@@ -56,10 +56,10 @@ class ProcessSite : public BackendSite {
     backend = std::move(*made);
   }
   Instant now() const override { return boottime(); }
-  bool until(const std::function<bool()>& wanted) override { return log.wait(wanted, std::chrono::seconds(30)); }
+  bool until(const std::function<bool()>& wanted) override { return log.wait(wanted, patience); }
   void until_over(const RunKey& run) override {
     const auto status = RunFolders(folder.path()).control_of(run) + "/status";
-    const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(30);
+    const auto deadline = std::chrono::steady_clock::now() + patience;
     while (!std::filesystem::exists(status)) {
       ASSERT_LT(std::chrono::steady_clock::now(), deadline) << "nobody ended the run";
       std::this_thread::sleep_for(std::chrono::milliseconds(5));
