@@ -177,6 +177,20 @@ class Versions(unittest.TestCase):
         if RELEASED_PROGRAMS != PROGRAMS:
             self.upgrade(3, PROGRAMS)
 
+    @unittest.skipIf(RELEASE < "0.5", "its journal has an older format")
+    def test_an_upgraded_site_goes_back_with_its_jobs_and_its_history(self):
+        self.upgrade(3, PROGRAMS)
+        job = self.old.submit("--wait", "--sites", "new", "--wrap", "echo kept")
+        must(self.old, "drain", "--wait")
+        self.old.stop()
+        self.old.programs = RELEASED_PROGRAMS
+        self.old.start().sees(self.new, self.other)
+        must(self.old, "resume")
+        self.assertEqual(must(self.old, "logs", job).strip(), "kept")
+        self.assertIn("from_ms", answer(self.old, "capacity", "--since", "1h"))
+        self.moves(self.old, self.new, "back-to-new")
+        self.moves(self.new, self.old, "new-to-back")
+
     def test_runs_at_and_for_an_older_site_are_charged_and_billed(self):
         must(self.new, "budget", "create", "lab", "--members", ME, "--monthly", "1000")
         for origin, host in ((self.old, self.new), (self.new, self.old)):
