@@ -19,6 +19,7 @@ hansa_test(sim_market_test SOURCES hourly_prices_test lending_* max_cost_test sa
 hansa_test(sim_centres_test SOURCES centres/*_test LINKS sim_checks LABELS unit)
 hansa_test(sim_test SOURCES *_test LINKS hansa_backends sim_checks LABELS unit TIMEOUT 1800
   SCALE ClonedSite.* HostileMember* Faults.ALease* Coverage.AStormy*)
+set_tests_properties(sim_centres_test sim_test PROPERTIES COST 100)
 
 # seeds_test(NAME COUNT OPTION…): sim.NAME plays the first fifth of these seeds, and sim.NAME.rest the others.
 function(seeds_test name count)
