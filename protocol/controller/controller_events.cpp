@@ -392,6 +392,7 @@ void Controller::hear_membership(Now now, Effects& out) {
 }
 
 void Controller::heard(Now now, const MemberChanged& event, Effects& out) {
+  if (membership_.find(event.site) == nullptr) capacity_.forget(event.site);  // it is no peer any more
   // A site that went politely is given nothing new either; what it runs, it runs on.
   if (event.state != MemberState::alive)
     when_sure(now, out, [this, event](Now then, Effects& effects) { origin_.host_suspect(then, event.site, effects); });

@@ -87,6 +87,19 @@ class Joining(unittest.TestCase):
         must(taihu, "join", line_of(wujiang))
         all_connected(wujiang, taihu)
 
+    def test_a_founder_that_left_sends_no_job_to_its_former_peer_until_it_has_come_back(self):
+        wujiang = self.world.found("wujiang")
+        taihu = self.world.join("taihu", wujiang, "--sponsor")
+        wujiang.sees(taihu)
+        must(wujiang, "leave")
+        job = ["--sites", "taihu", "--wrap", "true"]
+        wait_until(lambda: "no site called taihu" in wujiang.hansa("submit", "--test-only", *job).stderr,
+                   "wujiang knows taihu no more")
+        self.assertIn("no site called taihu", wujiang.hansa("submit", *job).stderr)
+        must(wujiang, "join", line_of(taihu))
+        wujiang.sees(taihu)
+        wujiang.wait_for(wujiang.submit(*job), "COMPLETED")
+
     def test_no_job_crosses_a_link_that_stays_up_for_the_news_of_a_leave(self):
         wujiang = self.world.found("wujiang")
         taihu = self.world.join("taihu", wujiang)

@@ -132,6 +132,16 @@ TEST(AJobThatNobodyCouldRun, WaitsWhileAPeerThatWasJustAddedMayStillHaveRoomForI
   EXPECT_THAT(trouble_with_job(site, 65, {}), HasSubstr("(1 known, 1 not heard from yet); hansa capacity"));
 }
 
+TEST(AJobThatOnlyAFormerPeerCouldRun, IsRefusedUntilThatSiteIsAPeerAgain) {
+  PolicySite site;
+  EXPECT_EQ(trouble_with_job(site, 64, {}), "");
+  site.remove_peers();
+  EXPECT_THAT(trouble_with_job(site, 64, {}), HasSubstr("(0 known)"));
+  site.add_wujiang_again();
+  site.pass(std::chrono::minutes(1));
+  EXPECT_EQ(trouble_with_job(site, 64, {}), "");
+}
+
 TEST(TheStatusOfASite, WarnsOfAPeerThatItHasNeverHeardAfterAMinute) {
   PolicySite site;
   const auto problems = [&] {

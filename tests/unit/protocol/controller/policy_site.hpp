@@ -70,6 +70,11 @@ class PolicySite {
     run([&](Effects& out) { brain->set_peers(now, {{wujiang, theirs_.identity()}, {peer, silent.identity()}}, out); });
   }
 
+  void remove_peers() {
+    run([&](Effects& out) { brain->set_peers(now, {}, out); });
+  }
+  void add_wujiang_again() { meet_wujiang(); }
+
   // --- Guests of wujiang.
   static JobRequest nodes(std::uint32_t count, Duration time_limit = std::chrono::hours(1)) {
     JobRequest request{.name = "frames", .user = "mei"};
