@@ -119,17 +119,21 @@ void SiteActions::announce_begun_windows(Now now, Effects& out) {
 }
 
 Status SiteActions::may_leave(const LeaveFederation& call) const {
+  constexpr std::size_t named_max = 5;
   std::size_t guests = 0;
   std::size_t away = 0;
+  std::string first_away;
   for (const auto& [key, run] : host_.runs())
     guests += run.record.origin != self_ && (Host::occupies(run) || run.collecting);
   for (const auto& [id, job] : origin_.jobs()) {
     const auto* ended = std::get_if<Ended>(&job.record.state);
     const auto* host = ended != nullptr && !ended->outputs_home ? &ended->host : host_of(job.record.state);
-    away += host && *host != self_ ? 1u : 0u;
+    if (!host || *host == self_) continue;
+    if (++away <= named_max) first_away += (away > 1 ? ", " : "") + format_job(self_, id);
   }
   if (call.at_once || (away == 0 && (guests == 0 || call.cancels_guests))) return success();
-  return refusal({ReasonCode::jobs_under_way, {{"guests", guests}, {"away", away}}});
+  if (away > named_max) first_away += ", …";
+  return refusal({ReasonCode::jobs_under_way, {{"guests", guests}, {"away", away}, {"jobs", first_away}}});
 }
 
 void SiteActions::wind_down(Now now, Effects& out) {

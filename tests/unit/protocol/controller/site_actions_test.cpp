@@ -1,5 +1,8 @@
 // What operators do to a site, and what its status says.
 #include "protocol/controller/api/site_actions.hpp"
+
+#include <gmock/gmock.h>
+
 #include "tests/unit/protocol/controller/bench.hpp"
 
 namespace hansa::test {
@@ -41,6 +44,13 @@ TEST_F(SiteActionsTest, ASiteIsReadyToLeaveWhenNoJobIsSharedWithOthers) {
   EXPECT_FALSE(actions.may_leave({}));
   EXPECT_FALSE(actions.may_leave({.cancels_guests = true}));
   EXPECT_TRUE(actions.may_leave({.at_once = true}));
+}
+
+TEST_F(SiteActionsTest, ARefusedLeaveNamesTheFirstJobsThatAreElsewhere) {
+  delegate_to(wujiang, submit(nodes(1)));
+  EXPECT_THAT(actions.may_leave({}).error().text, testing::HasSubstr("1 of this site elsewhere: taihu-1. Nothing"));
+  for (int more = 0; more < 5; ++more) delegate_to(wujiang, submit(nodes(1)));
+  EXPECT_THAT(actions.may_leave({}).error().text, testing::HasSubstr("taihu-4, taihu-5, …. Nothing"));
 }
 
 TEST_F(SiteActionsTest, LeavingClosesTheSiteForAWhileAndKeepsAnOperatorsDrain) {
