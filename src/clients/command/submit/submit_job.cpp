@@ -287,6 +287,9 @@ Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
   if (!shape) return shape.error();
   if (names_rental(context.daemon, form)) std::erase(form.left_out, "--reservation");
   if (const auto warning = describe_limited_options(form); !warning.empty()) remark(warning);
+  if (form.sites.empty() &&
+      (std::ranges::contains(form.left_out, "--clusters") || std::ranges::contains(form.left_out, "--cluster")))
+    remark(tr("to choose where the job runs, name sites with --sites on the command line"));
   warn_of_model_without_count(form);
   WorkspaceCopy copy;
   if (auto taken = copy.take_over(context.daemon, form); !taken) return taken.error();

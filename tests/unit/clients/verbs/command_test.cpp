@@ -102,6 +102,12 @@ TEST_F(Command, EveryWishOfTheCommandLineReachesTheDaemon) {
   EXPECT_EQ(payload->stdout_path, "o");
 }
 
+TEST_F(Command, WhoNamesAClusterLearnsHowToChooseSites) {
+  write("s.sh", "#!/bin/sh\n#SBATCH -M taihu\n");
+  EXPECT_NE(hansa({"submit", "s.sh"}).err.find("name sites with --sites"), std::string::npos);
+  EXPECT_EQ(hansa({"submit", "--sites", "taihu", "s.sh"}).err.find("name sites with --sites"), std::string::npos);
+}
+
 TEST_F(Command, DirectivesThatNoHostAppliesAreNamedOnce) {
   write("s.sh", "#!/bin/sh\n#SBATCH -p gpu --qos=high --nice=5\n");
   const auto ran = hansa({"submit", "s.sh"});
