@@ -20,6 +20,7 @@
 #include "src/clients/command/text/text_width.hpp"
 #include "src/site/config/advice.hpp"
 #include "src/site/config/init.hpp"
+#include "src/site/config/own_addresses.hpp"
 #include "src/site/config/policy_file.hpp"
 #include "src/site/config/site_config.hpp"
 #include "src/site/config/time_zone.hpp"
@@ -81,6 +82,9 @@ void tell_of_machine(const InitOptions& options) {
   }
   for (const auto& text : machine_warnings(*config))
     std::fprintf(stderr, "hansa: warning: %s\n", client::harmless(text).c_str());
+  // Only a warning: the folder may be meant for another machine, or the address may come later.
+  for (const auto& error : addresses_not_own(*config))
+    client::complain(tr("warning: {}", to_local_text(reason_of(error))));
   const auto rules = load_policy(config->policy);
   if (const auto unpriced = rules ? warning_of_unpriced_pools(*config, *rules) : Reason(); !unpriced.empty())
     client::complain(tr("warning: {}", to_local_text(unpriced)));

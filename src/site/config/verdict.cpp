@@ -1,8 +1,5 @@
 #include "src/site/config/verdict.hpp"
 
-#include <net/if.h>
-#include <netdb.h>
-#include <sys/socket.h>
 #include <unistd.h>
 
 #include <filesystem>
@@ -13,38 +10,19 @@
 #include "src/backends/shared/run_layout.hpp"
 #include "src/base/keys/secret_file.hpp"
 #include "src/base/log/log.hpp"
-#include "src/base/os/fd.hpp"
 #include "src/base/os/nearest_existing.hpp"
 #include "src/scheduling/placement/registry.hpp"
 #include "src/site/backup/peer_copies/revocations.hpp"
-#include "src/site/config/addresses.hpp"
 #include "src/site/config/advice.hpp"
 #include "src/site/config/backend_settings.hpp"
 #include "src/site/config/changed_prices.hpp"
 #include "src/site/config/client_secret.hpp"
 #include "src/site/config/inventory.hpp"
+#include "src/site/config/own_addresses.hpp"
 #include "src/site/config/site_modules.hpp"
 
 namespace hansa {
 namespace {
-
-Status check_own_address(const std::string& key, const std::string& text) {
-  const auto endpoint = parse_endpoint(text);
-  if (!endpoint || endpoint->is_wildcard() || ::if_nametoindex(endpoint->host.c_str()) != 0) return success();
-  auto host = endpoint->host;
-  if (host.starts_with('[')) host = host.substr(1, host.size() - 2);
-  addrinfo* found = nullptr;
-  if (::getaddrinfo(host.c_str(), "0", nullptr, &found) != 0)
-    return refusal({ReasonCode::own_name_unknown, {{"key", key}, {"host", host}}});
-  bool is_own = false;
-  for (const auto* each = found; each != nullptr && !is_own; each = each->ai_next) {
-    const Fd probe(::socket(each->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
-    is_own = ::bind(probe.get(), each->ai_addr, each->ai_addrlen) == 0;
-  }
-  ::freeaddrinfo(found);
-  if (is_own) return success();
-  return refusal({ReasonCode::address_not_own, {{"key", key}, {"host", host}}});
-}
 
 // The folder need not exist yet: then its nearest existing parent is checked.
 Status check_writable(const std::string& key, std::filesystem::path folder) {
@@ -136,9 +114,7 @@ void judge_machine(SiteVerdict& verdict) {
   note(check_writable("state", config.state));
   note(check_writable("audit", config.audit));
   note(check_writable("socket", std::filesystem::path(config.socket).parent_path()));
-  note(check_own_address("listen", config.listen));
-  note(check_own_address("bulk_listen", config.bulk_listen));
-  if (!config.http.empty()) note(check_own_address("http", "tcp://" + config.http));
+  for (auto& error : addresses_not_own(config)) verdict.mistakes.push_back({"hansad.toml", std::move(error)});
   if (config.backend.traits().runs_programs) note(resolve_account(config.backend.run_as, config.backend.guest_user));
   auto with_modules = backend_settings(config, 0, nullptr);
   note(survey_modules(config, with_modules));

@@ -110,6 +110,16 @@ class Machine(WithSites):
             site.wait_for(job, "COMPLETED")
             self.assertEqual(site.hansa("logs", job).stdout, shown)
 
+    def test_init_warns_of_an_address_that_the_machine_lacks(self):
+        def told_of(name, address):
+            made = self.site.hansa("init", f"{self.sites.folder}/{name}", "--site", name, "--pool", POOL,
+                                   "--listen", f"tcp://{address}:7700")
+            self.assertEqual(made.returncode, 0)
+            return made.stderr
+
+        self.assertIn("warning: listen: this machine does not have the address 192.0.2.7", told_of("far", "192.0.2.7"))
+        self.assertNotIn("address", told_of("near", "127.0.0.1"))
+
     def test_too_many_nodes_and_devices_and_an_unknown_model_are_told_and_not_refused(self):
         pool = "name=x,model=zx9,nodes=8,accelerators=8,cpus=8"
         site = Site(self.sites.folder, "large", [pool])
