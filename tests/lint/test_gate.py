@@ -215,7 +215,7 @@ class Toolchain(Repository):
     def provide(self, **programs):
         """Asks for g++ and CMake on a machine with these programs, and no other but the shell's usual ones."""
         self.write_programs(**programs)
-        for program in ("bash", "head", "tail", "grep", "sort", "rm", "mkdir", "ln"):
+        for program in ("bash", "head", "tail", "grep", "sort", "rm", "mkdir", "ln", "uname", "dirname", "mv", "install", "touch"):
             (self.root / "bin" / program).symlink_to(shutil.which(program))
         return self.run_here(ROOT / "cmake/toolchain", self.root / "tools", "g++", "cmake", PATH=f"{self.root}/bin", HANSA_SKIP_PACKAGES="")
 
@@ -232,6 +232,12 @@ class Toolchain(Repository):
         self.passes(self.provide(**{"g++": "echo 16.2.0", "cmake": "echo cmake version 3.25.1", "micromamba": 'echo "$@" >>asked'}))
         self.assertRegex((self.root / "asked").read_text(encoding="utf-8"), r"\A[^\n]* -c conda-forge cmake>=4.4\n\Z")
         self.assertEqual(sorted(link.name for link in (self.root / "tools/bin").iterdir()), ["cmake", "cpack", "ctest"])
+
+    def test_a_fetched_compiler_has_the_same_time_in_each_checkout_so_that_they_share_the_cache(self):
+        self.write({"compiler": "#!/bin/sh\necho tools/g++/libgcc.a\n"})
+        fetched = "tools/g++/bin/$(uname -m)-conda-linux-gnu-g++"
+        self.passes(self.provide(cmake="echo 4.4.0", micromamba=f"install -D compiler {fetched}; touch -d @1000 {fetched}"))
+        self.assertEqual((self.root / "tools/bin/c++").stat().st_mtime, 1000)
 
 
 class Demo(Repository):
