@@ -24,6 +24,13 @@ DEADLINE_S = float(os.environ.get("HANSA_TEST_DEADLINE_S", "180"))
 TUN = "/dev/net/tun"
 
 
+def try_to_delete(folder):
+    """Returns whether it is gone."""
+    subprocess.run(["chmod", "-fR", "u+w", folder], check=False)  # cached volumes are read-only
+    shutil.rmtree(folder, ignore_errors=True)
+    return not os.path.exists(folder)
+
+
 def wait_until(condition, what, deadline_s=DEADLINE_S):
     """The condition's first true value. Fails with `what` when it stays false."""
     end = time.monotonic() + deadline_s
@@ -196,10 +203,7 @@ class Site:
 
     def lose_folder(self):
         """Deletes it again and again, because the wrappers of jobs outlive their daemon and go on writing there."""
-        def is_gone():
-            shutil.rmtree(self.folder, ignore_errors=True)
-            return not os.path.exists(self.folder)
-        wait_until(is_gone, f"{self.folder} is deleted")
+        wait_until(lambda: try_to_delete(self.folder), f"{self.folder} is deleted")
 
     def kill(self):
         self.stop(signal.SIGKILL)
@@ -307,10 +311,8 @@ class Federation:
         for site in self.sites.values():
             site.kill()
         subprocess.run(["pkill", "-KILL", "-f", f"hansa-shim.*{self.folder}"], check=False)
-        subprocess.run(["chmod", "-fR", "u+w", self.folder], check=False)  # cached volumes are read-only
         for _ in range(20):
-            shutil.rmtree(self.folder, ignore_errors=True)
-            if not os.path.exists(self.folder):
+            if try_to_delete(self.folder):
                 return
             time.sleep(0.1)
 
