@@ -1,8 +1,7 @@
 // sshare and sprio. Budgets and other origins show as accounts; users without a budget have the account of their site.
-#define FMT_HEADER_ONLY  // the command is linked statically
-#include <fmt/format.h>
 #include <algorithm>
 #include <cmath>
+#include <format>
 #include <map>
 #include <numeric>
 #include <set>
@@ -83,7 +82,8 @@ Result<std::vector<const ShareColumn*>> find_share_columns(std::vector<Accountin
 std::string share_cell(const ShareColumn& column, const nlohmann::json& share) {
   if (column.field == nullptr) return "";
   if (column.format == nullptr) return text_of(share, column.field);
-  return fmt::format(fmt::runtime(column.format), number_of(share, column.field));
+  const auto number = number_of(share, column.field);
+  return std::vformat(column.format, std::make_format_args(number));
 }
 
 bool is_selected_user(const Args& args, const char* option, const std::string& user) {
@@ -131,7 +131,7 @@ using PriorityLine = std::map<char, std::string>;
 
 PriorityLine priority_line(const nlohmann::json& job, double factor) {
   const auto code = text_of(job, "queue_code");
-  const auto points = fmt::format("{:.0f}", factor * share_points), part = fmt::format("{:.7f}", factor);
+  const auto points = std::format("{:.0f}", factor * share_points), part = std::format("{:.7f}", factor);
   return {{'i', job_fact("JobID", job)},
           {'r', pool_of(job)},
           {'u', text_of(job, "user")},
@@ -224,9 +224,9 @@ Outcome alias_sprio(Context& context, const Args& args) {
   if (!format) return format.error();
   for (const auto& field : format->fields) {
     if (!heads.contains(field.letter))
-      return usage_error(fmt::format("Invalid job format specification: {}", field.letter));
+      return usage_error(std::format("Invalid job format specification: {}", field.letter));
   }
-  const auto points = fmt::format("{:.0f}", share_points);
+  const auto points = std::format("{:.0f}", share_points);
   const PriorityLine weights{{'i', "Weights"}, {'r', ""},     {'u', ""}, {'Y', ""},
                              {'F', points},    {'f', points}, {'E', ""}};
   auto lines = args.has("weights") ? std::vector{weights} : priority_lines(context, args);

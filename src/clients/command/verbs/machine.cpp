@@ -1,7 +1,6 @@
-#include <fmt/format.h>
-
 #include <cstdlib>
 #include <ctime>
+#include <format>
 
 #include "src/api/job_options/formats.hpp"
 #include "src/clients/command/jobs/job_list.hpp"
@@ -150,7 +149,7 @@ nlohmann::ordered_json held_to(const nlohmann::json& quotes, nlohmann::ordered_j
   request["limit_s"] = static_cast<std::uint64_t>(number_of(quotes, "limit_s"));
   for (const auto& offer : list_of(object_of(quotes, "for_limit"), "quotes")) {
     if (const auto most = std::strtod(text_of(offer, "at_most").c_str(), nullptr); most > 0)
-      request["max_run_cost"] = fmt::format("{:.6f}", most * margin);
+      request["max_run_cost"] = std::format("{:.6f}", most * margin);
   }
   return request;
 }

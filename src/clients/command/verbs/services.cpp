@@ -1,4 +1,4 @@
-#include <fmt/format.h>
+#include <format>
 
 #include "src/api/job_options/formats.hpp"
 #include "src/clients/command/jobs/job_list.hpp"
@@ -13,7 +13,7 @@ namespace hansa::client {
 namespace {
 
 std::string whole_number(const nlohmann::json& object, const char* field) {
-  return fmt::format("{:.0f}", number_of(object, field));
+  return std::format("{:.0f}", number_of(object, field));
 }
 
 std::vector<Cell> service_row(const nlohmann::json& service) {
@@ -24,9 +24,9 @@ std::vector<Cell> service_row(const nlohmann::json& service) {
           Cell::number(whole_number(service, "replicas_ready") + "/" + whole_number(service, "replicas_wanted")),
           Cell::number(whole_number(service, "requests")),
           Cell::number(whole_number(service, "errors")),
-          known("delay_s", fmt::format("{:.0f} ms", number_of(service, "delay_s") * 1'000)),
+          known("delay_s", std::format("{:.0f} ms", number_of(service, "delay_s") * 1'000)),
           known("day_cost", money_of(object_of(service, "day_cost"), "amount")),
-          known("days_left", fmt::format("{:.1f}", number_of(service, "days_left"))),
+          known("days_left", std::format("{:.1f}", number_of(service, "days_left"))),
           text_of(service, "address")};
 }
 
