@@ -124,7 +124,7 @@ void Controller::on(Now now, const SiteName& from, const CopiesKept& m, Effects&
 void Controller::on(Now now, const SiteName& from, const AskCustody& m, Effects& out) {
   if (m.origin == from && m.whole && centre_ && !centre_->knows_runs_of(from)) return;  // it will ask again
   if (m.origin == from && !m.whole) marks_.renew(now, from, out);
-  if (m.origin == from) return journal_.step(now, from, m, daemons_.has_another(now, from), out);
+  if (m.origin == from) return journal_.step(now, from, m, daemons_, out);
   custody_.step(now, from, m, out);
 }
 void Controller::on(Now now, const SiteName& from, const CustodyReport& m, Effects& out) {
@@ -134,6 +134,8 @@ void Controller::on(Now now, const SiteName& from, const CustodyReport& m, Effec
 
 // A peer that knows more of this store than its journal, or another daemon of it, shows that the journal is a copy.
 void Controller::hear_of_own_jobs(Now now, const SiteName& from, const CustodyReport& m, Effects& out) {
+  // An answer waits for its sender's disk, and meanwhile another daemon of this site may take the connection (H52).
+  if (!m.addressee.is_zero() && m.addressee != parts_.daemon) return;
   if (m.kept_for == Duration{0} && options_.copier.holders > 0) marks_.hear(now, from, m.mark, out);
   if (marks_.is_outdated()) return;
   if (m.agreed && !m.more) marks_.renew(now, from, out);

@@ -54,7 +54,7 @@ void Controller::meet_sponsor(const SiteName& from, const Message& message, Effe
 // keeps the connection instead, and listens as soon as gossip shows that others do.
 void Controller::refuse_second_daemon(Now now, const SiteName& from, const AskCustody& ask, Effects& out) {
   if (!stores_.has_met(from)) return;
-  journal_.refuse(from, ask, daemons_.original_lives(from), out);
+  journal_.refuse(from, ask, daemons_, out);
   note_cut(now, from, ReasonCode::link_second_daemon, out);
 }
 

@@ -565,9 +565,10 @@ struct CustodyReport {
   std::vector<StoreUse> other_stores = {};  // answers `whole`, on the last page: of the asker, with runs or copies here
   std::string mark = {};                    // the highest that is kept here of the store that was asked about
   bool original_lives = false;              // the other daemon was still heard after the asker's wait (H52a)
+  DaemonId addressee = {};                  // the daemon of `origin` that this answers; zero if it is not named (H52)
 
   HANSA_FIELDS(origin, agreed, with_copies, more, last_run, last_copy, runs, copies, kept_for, other_daemon,
-               other_stores, mark, appended_group, original_lives)
+               other_stores, mark, appended_group, original_lives, appended_group, addressee)
   bool operator==(const CustodyReport&) const = default;
 };
 

@@ -113,6 +113,8 @@ class Filler {
   void fill(Agreement& value) { fill_without(value, &value.centre_store); }
   void fill(CapacityDigest& value) { fill_without(value, &value.passed); }
   void fill(CallForBids& value) { fill_without(value, &value.regions, &value.centres, &value.regions_with_system); }
+  // Likewise, they lack the daemon that a report answers.
+  void fill(CustodyReport& value) { fill_without(value, &value.addressee); }
   // Likewise, they lack the published system, which came after release 0.5.0.
   void fill(Shared<JobSystem>& value) {
     if (!std::is_same_v<Source, CountingSource>) value = make<JobSystem>();

@@ -110,6 +110,18 @@ void DaemonWatch::link_down(const SiteName& site) {
   if (const auto found = sites_.find(site); found != sites_.end()) found->second.has_hung_up = true;
 }
 
+DaemonId DaemonWatch::accepted(const SiteName& site) const {
+  const auto found = sites_.find(site);
+  return found == sites_.end() ? DaemonId{} : found->second.daemon;
+}
+
+DaemonId DaemonWatch::ignored(const SiteName& site) const {
+  const auto found = sites_.find(site);
+  if (found == sites_.end()) return {};
+  const auto& waiting = found->second.waiting;
+  return waiting ? waiting->daemon : DaemonId{};
+}
+
 bool DaemonWatch::has_another(Now now, const SiteName& site) const {
   const auto found = sites_.find(site);
   if (found == sites_.end() || !found->second.second_heard) return false;

@@ -33,6 +33,9 @@ class DaemonWatch {
   std::optional<Hello> take_greeting(Now now, const SiteName& from);
   // Voids the Hello that is kept for an ignored daemon: the site's next connection may come from another daemon.
   void link_down(const SiteName& site);
+  // The daemon of that site whose messages are accepted, and the one that is ignored for now. Zero if there is none.
+  DaemonId accepted(const SiteName& site) const;
+  DaemonId ignored(const SiteName& site) const;
   // Whether a second daemon of that site, beside the accepted one, was noticed within the last two minutes.
   bool has_another(Now now, const SiteName& site) const;
   // Whether the site's original daemon was still heard `silence` after the first Hello of the ignored copy.

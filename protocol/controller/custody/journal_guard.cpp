@@ -47,8 +47,13 @@ void JournalGuard::ask(const SiteName& peer, Effects& out) const {
       {peer, AskCustody{.origin = self_, .with_copies = true, .after_run = {.job = last}, .after_copy = last}});
 }
 
-void JournalGuard::step(Now now, const SiteName& from, const AskCustody& m, bool other_daemon, Effects& out) const {
-  CustodyReport report{.origin = from, .agreed = true, .with_copies = m.with_copies, .other_daemon = other_daemon};
+void JournalGuard::step(Now now, const SiteName& from, const AskCustody& m, const DaemonWatch& daemons,
+                        Effects& out) const {
+  CustodyReport report{.origin = from,
+                       .agreed = true,
+                       .with_copies = m.with_copies,
+                       .other_daemon = daemons.has_another(now, from),
+                       .addressee = daemons.accepted(from)};
   const auto& store = m.after_run.job.store;
   report.mark = marks_.highest_of(store);
   if (m.whole) {
@@ -159,13 +164,14 @@ std::vector<StoreUse> JournalGuard::stores_used_by(Now now, const SiteName& orig
   return uses;
 }
 
-void JournalGuard::refuse(const SiteName& from, const AskCustody& m, bool original_lives, Effects& out) const {
+void JournalGuard::refuse(const SiteName& from, const AskCustody& m, const DaemonWatch& daemons, Effects& out) const {
   if (m.origin != from) return;
   out.send_durable.push_back({from, CustodyReport{.origin = from,
                                                   .with_copies = m.with_copies,
                                                   .other_daemon = true,
                                                   .mark = marks_.highest_of(m.after_run.job.store),
-                                                  .original_lives = original_lives}});
+                                                  .original_lives = daemons.original_lives(from),
+                                                  .addressee = daemons.ignored(from)}});
 }
 
 void JournalGuard::greeted(const SiteName& peer, const DaemonId& daemon) {

@@ -21,6 +21,7 @@
 
 namespace hansa {
 
+class DaemonWatch;
 class Transit;
 
 class JournalGuard {
@@ -48,10 +49,10 @@ class JournalGuard {
   void greeted(const SiteName& peer, const DaemonId& daemon);
   void step(Now now, const SiteName& from, const CustodyReport& m, Effects& out);
 
-  // --- As a host. `other_daemon` says that a second daemon speaks for the asking site.
-  void step(Now now, const SiteName& from, const AskCustody& m, bool other_daemon, Effects& out) const;
+  // --- As a host. `daemons` knows which daemon of the asking site counts, and whether a second one speaks for it.
+  void step(Now now, const SiteName& from, const AskCustody& m, const DaemonWatch& daemons, Effects& out) const;
   // Tells the asking daemon that this site ignores it, because another daemon of the same site was here first.
-  void refuse(const SiteName& from, const AskCustody& m, bool original_lives, Effects& out) const;
+  void refuse(const SiteName& from, const AskCustody& m, const DaemonWatch& daemons, Effects& out) const;
   // Returns true if the award reuses the job id and epoch of a different run here. The award must then not be accepted.
   bool refuse_used_epoch(const SiteName& from, const AwardTask& task, Effects& out);
 

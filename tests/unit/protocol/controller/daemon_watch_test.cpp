@@ -165,6 +165,33 @@ TEST_F(RefusedDaemon, IsWarnedOfItsOriginalOnlyIfOneDaemonOfThePeerKeepsRefusing
   EXPECT_TRUE(is_warned_by_refusal());
 }
 
+TEST_F(RefusedDaemon, KeepsItsConnectionIfTheRefusalWasMeantForAnotherDaemonOfItsSite) {
+  const auto hangs_up_when_refusal_names = [this](std::uint8_t daemon) {
+    const CustodyReport refusal{.origin = taihu, .other_daemon = true, .addressee = daemon_of(daemon)};
+    Effects out;
+    site.brain->step(site.now, wujiang, refusal, out);
+    return !out.cut_off.empty();
+  };
+  EXPECT_FALSE(hangs_up_when_refusal_names(2));
+  EXPECT_TRUE(hangs_up_when_refusal_names(1));
+}
+
+TEST(AnswerToOneOfTwoDaemons, NamesTheDaemonThatItAcceptsOrRefuses) {
+  PolicySite site;
+  const auto answer_after = [&site](const Hello& hello) {
+    site.hear(hello);
+    Effects out;
+    site.brain->step(site.now, wujiang, AskCustody{.origin = wujiang}, out);
+    return expect_send<CustodyReport>(out, wujiang);
+  };
+  const auto to_original = answer_after(TwoDaemons::hello(7, 1));
+  EXPECT_TRUE(to_original.agreed);
+  EXPECT_EQ(to_original.addressee, daemon_of(7));
+  const auto to_copy = answer_after(TwoDaemons::hello(8, 3, 1));
+  EXPECT_FALSE(to_copy.agreed);
+  EXPECT_EQ(to_copy.addressee, daemon_of(8));
+}
+
 struct RestoredCopy : testing::Test {
   TestClock now;
   Effects out;

@@ -102,6 +102,12 @@ TEST(Golden, TheNameAndOtherClockInAnAnswerAreWrittenAsRecorded) {
   expect_golden(1, "InquiryAnswer.known_as", encode_frame(1, {Message{answer}}));
 }
 
+TEST(Golden, TheAddresseeOfAReportIsWrittenAsRecorded) {
+  auto report = test::counted<CustodyReport>();
+  report.addressee = test::counted<DaemonId>();
+  expect_golden(3, "CustodyReport.addressee", encode_frame(3, {Message{report}}));
+}
+
 TEST(Golden, AJobsPublishedSystemIsWrittenAsRecorded) {
   auto record = test::counted<JobRecord>();
   record.request.edit().system = test::counted<JobSystem>();
