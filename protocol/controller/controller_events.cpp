@@ -135,7 +135,9 @@ void Controller::on(Now now, const SiteName& from, const CustodyReport& m, Effec
 // A peer that knows more of this store than its journal, or another daemon of it, shows that the journal is a copy.
 void Controller::hear_of_own_jobs(Now now, const SiteName& from, const CustodyReport& m, Effects& out) {
   // An answer waits for its sender's disk, and meanwhile another daemon of this site may take the connection (H52).
-  if (!m.addressee.is_zero() && m.addressee != parts_.daemon) return;
+  // A peer that has missed this daemon's Hello names the former daemon, and what it says of jobs still holds.
+  const bool is_for_another = !m.addressee.is_zero() && m.addressee != parts_.daemon;
+  if (is_for_another && m.other_daemon) return;
   if (m.kept_for == Duration{0} && options_.copier.holders > 0) marks_.hear(now, from, m.mark, out);
   if (marks_.is_outdated()) return;
   if (m.agreed && !m.more) marks_.renew(now, from, out);
@@ -145,7 +147,7 @@ void Controller::hear_of_own_jobs(Now now, const SiteName& from, const CustodyRe
   if (m.other_daemon && !m.agreed) note_cut(now, from, ReasonCode::link_awaits_original, out);
   const bool is_copy = origin_.last_number() > last || (m.other_daemon && !m.agreed);
   if (is_copy) restored_.suspect(out);
-  if (!restored_.copied_from().is_zero()) takeover_.hear(now, from, m, out);
+  if (!is_for_another && !restored_.copied_from().is_zero()) takeover_.hear(now, from, m, out);
   restored_.step(now, from, m, out);
 }
 void Controller::on(Now now, const SiteName& from, const AskPayload& m, Effects& out) {

@@ -78,6 +78,20 @@ TEST_F(RestoredSite, TakesNoJobsAndNoGuestsUntilItsPeerFindsTheOriginalDead) {
   EXPECT_FALSE(site(0).controller().is_closed_to_guests());
 }
 
+TEST_F(RestoredSite, StaysClosedWhenItGetsItsPeersAnswerToTheOriginal) {
+  found({1, 1});
+  const auto original = site(0).controller().hello().value_or(Hello{}).daemon;
+  backup = site(0).back_up();
+  restore();
+  pass(seconds(6));
+  CustodyReport answer{.origin = site(0).name(), .agreed = true, .addressee = original};
+  site(0).receive(site(1).name(), answer);
+  EXPECT_TRUE(site(0).controller().is_closed_to_guests());
+  answer.addressee = site(0).controller().hello().value_or(Hello{}).daemon;
+  site(0).receive(site(1).name(), answer);
+  EXPECT_FALSE(site(0).controller().is_closed_to_guests());
+}
+
 TEST_F(RestoredSite, EndsAJobAsItEndedElsewhereSinceTheBackup) {
   found({1, 1});
   auto wanted = request();
